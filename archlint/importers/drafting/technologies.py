@@ -54,6 +54,7 @@ def of_image(image: str, ports: Iterable[int | None] = ()) -> KnownTechnology | 
     for name in ("/".join(parts[-2:]), parts[-1]):
         if name in table:
             slug, section = table[name]
+            # The tag of a sample image isn't the technology's version.
             is_example = _EXAMPLE_IMAGES.search(image)
             return KnownTechnology(slug, section, None if is_example else _version_inside(name, image, version))
     return None
@@ -67,7 +68,9 @@ def is_namesake(path: str, ports: Iterable[int | None]) -> bool:
     *publishers, name = path.removeprefix("docker.io/").split("/")
     if name not in _AMBIGUOUS_IMAGES:
         return False
-    return {*(publishers or ["library"]), *map(str, ports)}.isdisjoint(_AMBIGUOUS_IMAGES[name])
+    # Docker Hub's official images have the implicit publisher `library`.
+    publishers_and_ports = {*(publishers or ["library"]), *map(str, ports)}
+    return publishers_and_ports.isdisjoint(_AMBIGUOUS_IMAGES[name])
 
 
 _OWN_VERSIONS = re.compile(
@@ -134,11 +137,14 @@ def store_behind(scheme: str | None, name: str, image: str) -> KnownTechnology |
 
 def of_slug(slug: str) -> KnownTechnology | None:
     """Return the technology with this slug, alias or image name, or None."""
-    sections = dict(_technologies_by_name().values())
+    section_by_slug = dict(_technologies_by_name().values())
     name = slug.strip().lower()
-    if name in sections:
-        return KnownTechnology(name, sections[name])
-    entry = _technologies_by_name().get(name) or _technologies_by_name().get(NAMES.get(name, ("",))[0])
+    if name in section_by_slug:
+        return KnownTechnology(name, section_by_slug[name])
+    entry = _technologies_by_name().get(name)
+    if entry is None:
+        slug_of_alias = NAMES[name][0] if name in NAMES else ""
+        entry = _technologies_by_name().get(slug_of_alias)
     return KnownTechnology(*entry) if entry else None
 
 
@@ -152,10 +158,14 @@ def of_words(text: str) -> KnownTechnology | None:
     words = _WORDS.findall(text.lower())
     table = _technologies_by_name()
     for index, word in enumerate(words):
-        pair = f"{word}-{words[index + 1]}" if index + 1 < len(words) else word
-        slug, section = table.get(pair) or table.get(word) or ("", "services")
+        next_word = words[index + 1] if index + 1 < len(words) else ""
+        two_word_name = f"{word}-{next_word}" if next_word else word
+        entry = table.get(two_word_name) or table.get(word)
+        if entry is None:
+            continue
+        slug, section = entry
         if section in _HOLDS_DATA:
-            version = next((_VERSION.fullmatch(next_word) for next_word in words[index + 1 : index + 2]), None)
+            version = _VERSION.fullmatch(next_word)
             return KnownTechnology(slug, section, version[1] if version else None)
     return None
 

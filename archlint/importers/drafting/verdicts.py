@@ -28,15 +28,7 @@ def state_verdicts(component: Component, verdicts: Iterable[NoEffect]) -> None:
 
 def state_alarms(draft: Draft, verdicts: AlarmVerdicts[Resource]) -> None:
     """Record the broken alarms, and the queues and disks that no alarm watches."""
-    names: dict[object, str] = {}
-    for broken in verdicts.broken:
-        resource = broken.resource
-        # Instances of one block with the same flaw become one entry.
-        if (key := (str(resource.origin), broken.flaw, broken.series.spec.on)) not in names:
-            name = as_name(resource.label).replace(".", "-") or "alarm"
-            names[key] = f"{name}-{len(names) + 1}" if name in names.values() else name
-            draft.production.alarms.setdefault(names[key], resource.address)
-            _state_alarm(draft.top.mapping("operations", "alarms", resource.origin), names[key], broken)
+    _state_broken_alarms(draft, verdicts.broken)
     for queue in verdicts.unwatched_queues():
         if queue.component is not None:
             origin = queue.origin.noted("no alarm watches it")
@@ -46,9 +38,27 @@ def state_alarms(draft: Draft, verdicts: AlarmVerdicts[Resource]) -> None:
             origin = database.get("allocated_storage").origin
             max_storage = database.get("max_allocated_storage")
             database.component.state("disk.alert_at", "none", origin.without("an alarm on FreeStorageSpace"))
+            # A maximum of 0 means that storage autoscaling is off.
             database.component.entry(
                 "settings", "MaxAllocatedStorage", 0, max_storage.origin if max_storage else origin
             )
+
+
+def _state_broken_alarms(draft: Draft, alarms: Iterable[BrokenAlarm]) -> None:
+    """Add each broken alarm to `operations.alarms`, with a number after its name if that is taken."""
+    names: dict[object, str] = {}
+    for broken in alarms:
+        resource = broken.resource
+        # Instances of one block with the same flaw become one entry.
+        key = (str(resource.origin), broken.flaw, broken.series.spec.on)
+        if key in names:
+            continue
+        name = as_name(resource.label).replace(".", "-") or "alarm"
+        if name in names.values():
+            name = f"{name}-{len(names) + 1}"
+        names[key] = name
+        draft.production.alarms.setdefault(name, resource.address)
+        _state_alarm(draft.top.mapping("operations", "alarms", resource.origin), name, broken)
 
 
 def _origin_of_dimension(broken: BrokenAlarm, dimension: str) -> Origin:
@@ -63,7 +73,8 @@ def _origin_of_dimension(broken: BrokenAlarm, dimension: str) -> Origin:
 def _state_alarm(alarms: Statement, name: str, broken: BrokenAlarm) -> None:
     """Draft a broken alarm under `name`, with each field of the manifest's `AlarmSpec` and its origin."""
     series = broken.series
-    for field, *_ in MODELS["AlarmSpec"][0]:
+    field_definitions = MODELS["AlarmSpec"][0]
+    for field, *_ in field_definitions:
         source_value = series.values.get(field)
         spec_value = getattr(series.spec, field)
         origin = source_value.origin if source_value else broken.resource.origin

@@ -85,7 +85,8 @@ def _list_item_lines(value: Any, path: Path, origins: _Origins, indent: str, ste
 
 def _fits_one_line(value: dict[str, Any], path: Path, origins: _Origins) -> bool:
     """Return whether a mapping is short, flat and from one source line. A component never goes on one line."""
-    if len(path) == 2 or path[-1] == ORIGINS or any(isinstance(part, dict) for part in value.values()):
+    is_component = len(path) == 2  # such as `services.api`
+    if is_component or path[-1] == ORIGINS or any(isinstance(part, dict) for part in value.values()):
         return False
     places = {_place_text(origins.at.get((*path, name))) for name in value}
     return len(places) == 1 and len(flow(value)) <= _FLOW_WIDTH
@@ -98,7 +99,7 @@ def _place_text(origin: Origin | None) -> str:
 
 def origin_comment(origin: Origin | None) -> str:
     """Return the `# from ...` comment for the end of a field's line, or "" if the value was not read from a file."""
-    if origin is None or origin.basis:  # `origins` has these
+    if origin is None or origin.basis:  # a value with a `basis` is listed in the manifest's `origins` instead
         return ""
     note = f", {origin.note}" if origin.note else ""
     return f"  # from {_replace_unprintable(str(origin) + note)}"

@@ -40,14 +40,20 @@ def _releases(tasks: Part) -> Iterator[Release]:
         helm = task.first(*_MODULES)
         source, _, chart = (helm["chart_ref"].text() or "").rpartition("/")
         # Skip templated references and local paths, which may be a different chart of the same name.
-        if chart in CHARTS and "{" not in source and source[:1] not in (".", "/") and _release_state(helm) != "absent":
-            name = _literal_text(helm.first("release_name", "name"))
-            namespace = helm.first("release_namespace", "namespace")
-            source = _literal_text(helm["chart_repo_url"]) or source
-            version = _literal_text(helm["chart_version"])
-            values = (helm.with_value(UNKNOWN),)
-            origin = helm["chart_ref"].origin
-            yield Release(name or chart, _literal_text(namespace), None, chart, values, origin, source, version)
+        if chart not in CHARTS or "{" in source or source.startswith((".", "/")):
+            continue
+        if _release_state(helm) == "absent":
+            continue
+        yield Release(
+            name=_literal_text(helm.first("release_name", "name")) or chart,
+            namespace=_literal_text(helm.first("release_namespace", "namespace")),
+            chart=None,
+            chart_name=chart,
+            values=(helm.with_value(UNKNOWN),),
+            origin=helm["chart_ref"].origin,
+            source=_literal_text(helm["chart_repo_url"]) or source,
+            version=_literal_text(helm["chart_version"]),
+        )
 
 
 def _release_state(helm: Part) -> str:

@@ -97,13 +97,16 @@ class _Generator:
             """Return a value with its `{{ ... }}` filled in; any other value is returned unchanged."""
             if not isinstance(part.value, str) or "{{" not in part.value:
                 return part
+            # A value that is just one parameter keeps that parameter's type and origin.
             only_parameter = _PARAMETER.fullmatch(part.value)
             if only_parameter and (value := self._parameter_value(only_parameter[1], parameters)):
                 return value
             text = self._render_text(part, parameters)
             return part.with_value(UNKNOWN if text == UNKNOWN_TEXT else text)
 
-        return fill("", mapped(template, fill))
+        with_filled_entries = mapped(template, fill)
+        # `mapped` only visits entries, but the template may itself be a single text.
+        return fill("", with_filled_entries)
 
     def _render_text(self, part: Part, parameters: Part) -> str:
         """Return a text with its parameters filled in, as a Go template or in the older syntax."""
@@ -137,7 +140,7 @@ class _Generator:
         Another kind is reported as unread.
         """
         self._steps += 1
-        inner = list(options["generators"].each())
+        children = list(options["generators"].each())
         if self._steps > 10 * MAX_APPLICATIONS:
             self._problems["its generators take too many steps to evaluate"] = None
         elif kind == "list":
@@ -147,11 +150,14 @@ class _Generator:
             )
         elif kind == "git":
             yield from self._run_git_generator(options)
-        elif kind == "matrix" and len(inner) == 2:
-            for first in self.parameters(inner[0]):
-                yield from (merged(second, first) for second in self.parameters(self.filled(inner[1], first)))
-        elif kind == "merge" and inner:
-            yield from self._run_merge_generator(inner, [key.text() or "" for key in options["mergeKeys"].each()])
+        elif kind == "matrix" and len(children) == 2:
+            outer_generator, inner_generator = children
+            for first in self.parameters(outer_generator):
+                # The second generator may use the first one's parameters.
+                for second in self.parameters(self.filled(inner_generator, first)):
+                    yield merged(second, first)
+        elif kind == "merge" and children:
+            yield from self._run_merge_generator(children, [key.text() or "" for key in options["mergeKeys"].each()])
         elif kind == "clusters":  # only Argo CD knows them, so one stands for all
             labels = placed({"labels": options["selector"]["matchLabels"]}, options.origin)
             yield with_entry(options.with_value(UNKNOWN), "metadata", _with_unknown_keys(labels))
@@ -204,6 +210,7 @@ class _Generator:
 
 def _with_unknown_keys(mapping: Part) -> Part:
     """Return a copy of a nested mapping in which every key that it does not have is unknown instead of absent."""
+    # Adding an entry to an unknown value gives a mapping whose other keys stay unknown.
     opened = mapping.with_value(UNKNOWN)
     for key, part in mapping.items():
         opened = with_entry(opened, key, _with_unknown_keys(part) if part.is_mapping or not part else part)

@@ -57,16 +57,9 @@ def _build(application: Resource, source: Part, cluster: Cluster) -> Build:
     folder = None if source["chart"] else workspace.folder(source["path"], url)
     if folder is not None:
         cluster.targets[folder] = None
-    has_kustomization = folder is not None and workspace.builder.kustomization(folder)
+    has_kustomization = folder is not None and bool(workspace.builder.kustomization(folder))
     if source["plugin"].is_mapping:
-        from archlint.importers.expanders.gitops.argo_gaps import skip_plugin
-
-        is_chart = folder in workspace.charts.folders and not has_kustomization
-        # A chart or kustomization is read without the plugin, so no whole component is missing.
-        skip_plugin(application, source, folder, "" if is_chart or has_kustomization else FORM, cluster)
-        if folder is not None and is_chart and not workspace.repository.inventory.choice.values:
-            # The plugin chooses the chart's values, so let the selection rules record a doubt.
-            workspace.repository.rejected_among([PluginChart(folder, CHART)])
+        _skip_declared_plugin(application, source, folder, cluster, has_kustomization=has_kustomization)
     elif folder is not None and not any(source[tool].is_mapping for tool in _TOOLS):
         _skip_discovered_plugin(application, source, folder, cluster)
     if folder in workspace.charts.folders and _has_incomplete_values_name(source["helm"], folder, cluster):
@@ -84,14 +77,39 @@ def _build(application: Resource, source: Part, cluster: Cluster) -> Build:
         cluster.skip_declaration(
             source["path"], FORM, "archlint doesn't evaluate Jsonnet", _RENDER_ADVICE, folder, key=application.name
         )
+    return _build_folder(source, folder, cluster)
+
+
+def _build_folder(source: Part, folder: str, cluster: Cluster) -> Build:
+    """Return the objects of a folder, with the source's `directory` and `kustomize` options applied."""
+    workspace = cluster.workspace
     options = source["directory"]
-    included, excluded = ((options[key].text() or "").strip("{}").split(",") for key in ("include", "exclude"))
-    build = workspace.directory(
-        folder, recurse=bool(options["recurse"].flag()), include=included if any(included) else ["*"], exclude=excluded
-    )
+    # Several globs are written as `{a.yaml,b.yaml}`.
+    included = (options["include"].text() or "").strip("{}").split(",")
+    excluded = (options["exclude"].text() or "").strip("{}").split(",")
+    if not any(included):
+        included = ["*"]
+    build = workspace.directory(folder, recurse=bool(options["recurse"].flag()), include=included, exclude=excluded)
     if source["kustomize"].is_mapping:
         workspace.builder.apply(build, _kustomization(source["kustomize"]), folder, cluster.path_of(source))
     return build
+
+
+def _skip_declared_plugin(
+    application: Resource, source: Part, folder: str | None, cluster: Cluster, *, has_kustomization: bool
+) -> None:
+    """Record that archlint doesn't run the plugin that a source declares."""
+    from archlint.importers.expanders.gitops.argo_gaps import skip_plugin
+
+    workspace = cluster.workspace
+    is_chart = folder in workspace.charts.folders and not has_kustomization
+    # A chart or kustomization is read without the plugin. An empty form reports the gap only when it is edited.
+    form = "" if is_chart or has_kustomization else FORM
+    skip_plugin(application, source, folder, form, cluster)
+    has_cli_values = bool(workspace.repository.inventory.choice.values)
+    if folder is not None and is_chart and not has_cli_values:
+        # The plugin chooses the chart's values, so let the selection rules record a doubt.
+        workspace.repository.rejected_among([PluginChart(folder, CHART)])
 
 
 def _skip_discovered_plugin(application: Resource, source: Part, folder: str, cluster: Cluster) -> None:
@@ -101,6 +119,7 @@ def _skip_discovered_plugin(application: Resource, source: Part, folder: str, cl
     if workspace.argo_plugins or not is_known:
         from archlint.importers.expanders.gitops.argo_gaps import skip_discovered_plugin
 
+        # With an empty form, the gap is only reported when the plugin's inputs are edited.
         skip_discovered_plugin(application, source, folder, "" if is_known else FORM, cluster)
 
 
@@ -129,8 +148,9 @@ def _kustomization(options: Part) -> Part:
         # An entry is `[old-name=]new-name:tag`, or has `@digest` in place of the tag.
         name, _, new_image = (image.text() or "").rpartition("=")
         new_name, version = split_image(new_image)
-        entry = {"name": split_image(name or new_image)[0], "newName": new_name}
-        images.append(placed(entry | {"digest" if version[:1] == "@" else "newTag": version[1:]}, image.origin))
+        old_name, _ = split_image(name or new_image)
+        version_key = "digest" if version.startswith("@") else "newTag"
+        images.append(placed({"name": old_name, "newName": new_name, version_key: version[1:]}, image.origin))
     return placed({key: options[key] for key in _KUSTOMIZE_OPTIONS} | {"images": images}, options.origin)
 
 
@@ -145,6 +165,7 @@ def _release(application: Resource, source: Part, folder: str | None, cluster: C
         values = (source["path"].with_value(UNKNOWN), *values)
     origin = application.part["metadata"]["name"].value_origin
     name = helm["releaseName"].text() or application.name
+    # `targetRevision` is a chart version only for a registry chart. Otherwise it is a git revision.
     version = source["chart"] and source["targetRevision"].text()
     return Release(name, namespace, folder, chart, values, origin, url, version or "", (source,))
 
@@ -186,9 +207,7 @@ def _drop_ignored_replicas(spec: Part, build: Build) -> None:
         if not ({"/spec/replicas", ".spec.replicas"} & set(paths) or ignored["managedFieldsManagers"]):
             continue
         for index, resource in enumerate(build.resources):
-            is_matched = ignored["kind"].text() in (resource.kind, "*") and ignored["name"].text() in (
-                None,
-                resource.name,
-            )
-            if is_matched and resource.name in scaled_names:
+            if ignored["kind"].text() not in (resource.kind, "*"):
+                continue
+            if ignored["name"].text() in (None, resource.name) and resource.name in scaled_names:
                 build.resources[index] = resource.with_part(put(resource.part, "spec/replicas", spec.with_value(None)))

@@ -46,16 +46,19 @@ def skip_discovered_plugin(application: Resource, source: Part, folder: str, for
     # None means that only running the plugin would tell, so it may apply.
     definitions = [plugin.spec for plugin, is_match in matches if is_match is not False]
     # Argo CD can't render these languages itself, so a plugin must be installed from elsewhere.
-    needs_plugin = bool(form) and any(file.endswith(word_list("ending of a generator's source")) for file in files)
+    is_unreadable = bool(form)
+    needs_plugin = is_unreadable and any(file.endswith(word_list("ending of a generator's source")) for file in files)
     if not definitions and not needs_plugin:
         return
     is_likely = needs_plugin or any(is_match for _, is_match in matches)
-    lines = _extent_of_plugin(definitions, folder if form or is_likely else None, workspace)
-    if form:
+    input_folder = folder if is_unreadable or is_likely else None
+    lines = _extent_of_plugin(definitions, input_folder, workspace)
+    if is_unreadable:
         lines |= _extent_without_image_tags([source, application.part["spec"]["destination"]])
     reason = "Argo CD may render it with a discovered plugin, which archlint doesn't run"
     advice = "commit the output of `argocd app manifests`, and deploy that folder with `directory: {recurse: true}`"
     path = cluster.path_of(source["path"])
+    # A gap without a form is only reported when its lines are edited.
     cluster.skip_generated(Gap(path, form if is_likely else "", reason, advice, name=application.name, fed_by=lines))
 
 
@@ -89,7 +92,9 @@ def _extent_of_source(source: Part, workspace: Workspace) -> Extent:
     paths = [] if folder is None else _deployment_files(folder, workspace)
     for name in source["helm"]["valueFiles"].each():
         if (name.text() or "").startswith(("$", "/")):
-            paths += possible_files(repository, repository.resolve("", _as_glob(name).partition("/")[2]))
+            # `$ref/path` and `/path` both start at the repository root.
+            _, _, path_from_root = _as_glob(name).partition("/")
+            paths += possible_files(repository, repository.resolve("", path_from_root))
         elif folder is not None:
             paths += possible_files(repository, repository.resolve(folder, _as_glob(name)))
     lines = _extent_of_paths(paths, workspace)

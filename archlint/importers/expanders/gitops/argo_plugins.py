@@ -49,6 +49,7 @@ def plugins_in(documents: Iterable[Part]) -> Iterator[ArgoPlugin]:
         if part["kind"].text() == _KIND:
             yield ArgoPlugin(part["metadata"]["name"].text() or "", part["spec"])
         elif part.name == "cmp":
+            # Argo CD's chart lists config management plugins under `cmp.plugins`.
             yield from (ArgoPlugin(name, spec) for name, spec in part["plugins"].items())
         elif part.name == _LEGACY_PLUGINS_KEY:
             yield from (ArgoPlugin(spec["name"].text() or "", spec) for spec in inline_values(part).each())

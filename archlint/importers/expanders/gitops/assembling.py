@@ -49,11 +49,11 @@ def assemble(
     """
     repository = workspace.repository
     seen = set[Identity]()
-    roots = {summarize_cluster(cluster): cluster for cluster in clusters}
-    kept = repository.keep(roots)
-    _record_chart_inputs(workspace, roots.values(), [roots[root] for root in kept])
-    for root in kept:
-        cluster = roots[root]
+    cluster_by_summary = {summarize_cluster(cluster): cluster for cluster in clusters}
+    kept = repository.keep(cluster_by_summary)
+    _record_chart_inputs(workspace, cluster_by_summary.values(), [cluster_by_summary[summary] for summary in kept])
+    for summary in kept:
+        cluster = cluster_by_summary[summary]
         repository.production.inputs += cluster.inputs
         template_gaps = filter(None, map(workspace.builder.manifests.template_gaps.get, cluster.paths))
         for gap in (*cluster.gaps, *template_gaps):
@@ -61,12 +61,12 @@ def assemble(
         referenced = (path for folder in cluster.paths for path in references.get(folder, ()))
         # Only files: a kustomization also names addresses, which may hold a token.
         repository.add_inputs((*cluster.paths, *cluster.values_files, *filter(repository.is_file, referenced)))
-        files = list(_applied_files(cluster, () if root.is_plain else seen))
+        files = list(_applied_files(cluster, () if summary.is_plain else seen))
         if files and cluster.form != CHART:  # charts record themselves
             repository.deploys(cluster.root, cluster.form)
         seen.update(cluster.objects)
         yield from files
-    _skip_generated([roots[root] for root in kept], workspace, references)
+    _skip_generated([cluster_by_summary[summary] for summary in kept], workspace, references)
 
 
 def _skip_generated(clusters: list[Cluster], workspace: Workspace, references: Mapping[str, list[str]]) -> None:
@@ -103,37 +103,44 @@ def _applied_files(cluster: Cluster, seen: Container[Identity]) -> Iterator[Appl
     Objects in `seen` are only recorded as duplicates.
     """
     repository = cluster.workspace.repository
-    name = _name_from_path(cluster.root) or posixpath.basename(repository.root)
-    source = repository.file(cluster.workspace.builder.kustomization(cluster.root) or cluster.root)
-    roots = (repository.shown(cluster.root), *cluster.values)
-    named_cluster = next(filter(None, map(cluster_in, reversed(roots))), "")
+    fallback_name = _name_from_path(cluster.root) or posixpath.basename(repository.root)
+    root_file = repository.file(cluster.workspace.builder.kustomization(cluster.root) or cluster.root)
+    root_and_values_paths = (repository.shown(cluster.root), *cluster.values)
+    named_cluster = next(filter(None, map(cluster_in, reversed(root_and_values_paths))), "")
 
     def target_for(destination: str) -> Target:
         """Return the `Target` for a destination. A cluster name in the root's path replaces "" and "in-cluster"."""
         if named_cluster and destination in ("", IN_CLUSTER):
-            return Target(roots, named_cluster)
-        return Target(roots, destination)
+            return Target(root_and_values_paths, named_cluster)
+        return Target(root_and_values_paths, destination)
 
     def parts_of(resources: Iterable[Resource]) -> list[Part]:
         """Return the documents of the resources that belong to the running system, with placeholders resolved."""
         documents = (without_variables(resource.part) for resource in resources if not _is_deploy_tooling(resource))
-        return [with_name(part, name) for part in documents if not _is_manual_job(part)]
+        return [with_name(part, fallback_name) for part in documents if not _is_manual_job(part)]
 
     production = repository.production
     destinations = cluster.destinations
     repeated = ((resource, destinations[key]) for key, resource in cluster.objects.items() if key in seen)
-    for twin, destination in (*repeated, *cluster.twins):
-        production.twins += (item for part in parts_of([twin]) for item in objects_in(part, target_for(destination)))
-    production.other_clusters.update(target_for(cluster.destination_of(other)).cluster for other in cluster.passed_over)
-    for destination, keys in groupby((key for key in cluster.objects if key not in seen), destinations.__getitem__):
+    for duplicate, destination in (*repeated, *cluster.twins):
+        for part in parts_of([duplicate]):
+            production.twins += objects_in(part, target_for(destination))
+    deployers_of_other_environments = cluster.passed_over
+    for deployer in deployers_of_other_environments:
+        production.other_clusters.add(target_for(cluster.destination_of(deployer)).cluster)
+    new_keys = (key for key in cluster.objects if key not in seen)
+    for destination, keys in groupby(new_keys, key=destinations.__getitem__):
         if parts := parts_of(cluster.objects[key] for key in keys):
-            yield AppliedObjects(source or parts[0].file, parts, target_for(destination))
+            yield AppliedObjects(root_file or parts[0].file, parts, target_for(destination))
 
 
 def _name_from_path(path: str) -> str | None:
     """Return a name from the innermost part of a path that has more than generic words, or None."""
-    names = ("-".join(word for word in words if word not in _USUAL_WORDS) for words in reversed(read_path(path).rest))
-    return next(filter(None, names), None)
+    steps_without_environment = read_path(path).rest
+    for words in reversed(steps_without_environment):
+        if name := "-".join(word for word in words if word not in _USUAL_WORDS):
+            return name
+    return None
 
 
 def _is_manual_job(part: Part) -> bool:

@@ -93,7 +93,8 @@ class Cluster:
         It may exclude a file that another includes.
         """
         repository = self.workspace.repository
-        return not repository.inventory.choice.roles or repository.allows(self.path_of(part))
+        has_path_rules = bool(repository.inventory.choice.roles)
+        return not has_path_rules or repository.allows(self.path_of(part))
 
     def rendered(self, release: Release) -> Build:
         """Render a Helm release, record its values files, and return its objects as a build."""
@@ -101,7 +102,8 @@ class Cluster:
             release = replace(release, chart_name=release.name)
         build = Build(is_partial=release.chart is None)
         charts = self.workspace.charts
-        if not charts.survey(release, build.inputs):
+        can_skip_rendering = charts.survey(release, build.inputs)
+        if not can_skip_rendering:
             build.resources += map(Resource, charts.render(release, build.inputs))
         self.values_files.update(self.path_of(values) for values in release.values if values.file.path)
         if release.chart is not None:
@@ -121,13 +123,17 @@ class Cluster:
         return self.workspace.repository.path_of(part.file)
 
     def skip_generated(self, gap: Gap) -> None:
-        """Record a gap for generated objects. A whole file among its inputs only counts if nothing else reads it."""
+        """Queue a gap for generated objects. It is reported later, once it is known which files were read anyway."""
         self.generated_gaps.append(gap)
 
     def skip_declaration(
         self, part: Part, form: str, reason: str, advice: str = "", folder: str | None = None, *, key: str
     ) -> None:
-        """Record a gap: what `part` declares could not be read. It is generated from the files in `folder`."""
+        """Record that what `part` declares could not be read, with the lines and files that decide it.
+
+        These are the declaration itself and, if `folder` is given, the generator sources and settings below it. Files
+        with plain Kubernetes objects are left out.
+        """
         repository = self.workspace.repository
         has_objects = self.workspace.builder.manifests.has_objects
         paths = () if folder is None else repository.below(folder)

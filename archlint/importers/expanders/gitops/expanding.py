@@ -58,13 +58,32 @@ class Expansion:
         """
         repository = self._repository
         roots = self._roots
-        charts = self._workspace.charts
-        chosen = sorted((*roots.overlays(), *repository.select(roots.files, MANIFEST)), key=self._root_sort_key)
-        candidates = (Root(root, self._form(root), roots.leads_on(root)) for root in self._without_links(chosen))
+        ranked = sorted((*roots.overlays(), *repository.select(roots.files, MANIFEST)), key=self._root_sort_key)
+        candidates = (Root(root, self._form(root), roots.leads_on(root)) for root in self._without_links(ranked))
         kept_roots = repository.keep(candidates)
         chosen = [root.path for root in kept_roots]
-        deploying_roots = dict.fromkeys(root.path for root in kept_roots if root.leads_on)
-        for root in deploying_roots:
+
+        gitops_roots = dict.fromkeys(root.path for root in kept_roots if root.leads_on)
+        self._apply_deployment_tools(gitops_roots)
+        selected_charts = self._install_deploying_charts()
+
+        applied_folders = self._describe_reach(chosen)
+        self._drop_rejected_roots(gitops_roots, applied_folders)
+        self._apply_rest([root for root in chosen if root not in gitops_roots], applied_folders)
+
+        charts = self._workspace.charts
+        standalone = [release for release in charts.standalone() if release.chart in (None, *selected_charts)]
+        self._report_lone_charts(standalone)
+        self._install_standalone(standalone)
+
+        # Files that need no expansion stay unclaimed, so that the Kubernetes importer reads them directly.
+        repository.claim(path for path in (*roots.included, *roots.files, *self._reached) if path not in self._plain)
+        self._report_use(chosen)
+        return list(assemble(self._all_clusters(), self._workspace, roots.references))
+
+    def _apply_deployment_tools(self, gitops_roots: Iterable[str]) -> None:
+        """Build the clusters that Flux or Argo CD, helmfile, Terraform and Ansible deploy, in that order."""
+        for root in gitops_roots:
             if root not in self._reached:
                 self._apply_root(root)
         for root in helmfile.roots(self._workspace):
@@ -73,30 +92,30 @@ class Expansion:
         self._apply_terraform()
         for cluster in ansible.clusters(self._workspace):
             self._follow_and_keep(cluster)
-        selected_charts = self._install_deploying_charts()
-        reach = self._describe_reach(chosen)
-        self._drop_rejected_roots(deploying_roots, reach)
-        self._apply_rest([root for root in chosen if root not in deploying_roots], reach)
-        standalone = [release for release in charts.standalone() if release.chart in (None, *selected_charts)]
-        self._report_lone_charts(standalone)
-        self._install_standalone(standalone)
-        repository.claim(path for path in (*roots.included, *roots.files, *self._reached) if path not in self._plain)
-        self._report_use(chosen)
-        return list(assemble(self._all_clusters(), self._workspace, roots.references))
 
     def _without_links(self, roots: Sequence[str]) -> list[str]:
         """Return the roots with only the first of several paths that lead to the same file."""
         first: dict[object, str] = {}
         for root in roots:
-            first.setdefault(self._repository.file(root) if root in self._workspace.texts else root, root)
+            # Links to one file open as the same object. A folder is identified by its path.
+            target = self._repository.file(root) if root in self._workspace.texts else root
+            first.setdefault(target, root)
         return list(first.values())
 
     def _describe_reach(self, chosen: Sequence[str]) -> AppliedFolders:
         """Return which folders the clusters so far apply, and which only other environments apply."""
         targets = {path for cluster in self._all_clusters() for path in cluster.targets if path}
-        managed = {cluster.root: cluster.targets for cluster in self._all_clusters() if cluster.is_complete}
-        has_roots = any(cluster.form != TERRAFORM for cluster in self._all_clusters())
-        return AppliedFolders(targets, managed, self._foreign_folders(chosen), self._roots.references, has_roots)
+        targets_by_flux_root = {
+            cluster.root: cluster.targets for cluster in self._all_clusters() if cluster.is_complete
+        }
+        has_non_terraform_roots = any(cluster.form != TERRAFORM for cluster in self._all_clusters())
+        return AppliedFolders(
+            targets,
+            targets_by_flux_root,
+            self._foreign_folders(chosen),
+            self._roots.references,
+            has_non_terraform_roots,
+        )
 
     def _report_use(self, chosen: Sequence[str]) -> None:
         """Tell the repository which paths the clusters include, and which bases only other overlays use."""
@@ -104,11 +123,13 @@ class Expansion:
         self._repository.uses(
             path for cluster in self._all_clusters() for path in cluster.paths if path != cluster.root
         )
-        bases = sorted(roots.included.intersection(roots.references) - self._reached - set(chosen))
+        included_kustomizations = roots.included.intersection(roots.references)
+        unused_bases = sorted(included_kustomizations - self._reached - set(chosen))
         of_this_environment = set(roots.closure(chosen))
+        # No result is needed: the selection rules record why each base is left out.
         self._repository.keep(
             ReferencedPath(folder, OVERLAY, "unused overlay" if folder in of_this_environment else "other overlays")
-            for folder in bases
+            for folder in unused_bases
         )
 
     def _all_clusters(self) -> list[Cluster]:
@@ -171,6 +192,7 @@ class Expansion:
         roots_install_charts = any(
             cluster.form != CHART and not cluster.paths.keys().isdisjoint(folders) for cluster in self._all_clusters()
         )
+        # No result is needed: the rules record their doubts about whether production runs these charts.
         repository.rejected_among(
             LoneChart(
                 release.chart,
@@ -186,17 +208,17 @@ class Expansion:
     def _install_deploying_charts(self) -> Sequence[str | None]:
         """Install the charts that deploy other charts or folders. Return the charts of the wanted environment."""
         charts = self._workspace.charts
-        deploying = list(filter(self._chart_has_deployer, charts.folders))
-        if not deploying:
+        parent_charts = list(filter(self._chart_has_deployer, charts.folders))
+        if not parent_charts:
             return charts.folders
         releases = charts.standalone()
-        self._install_standalone(release for release in releases if release.chart in deploying)
+        self._install_standalone(release for release in releases if release.chart in parent_charts)
         named_paths = {
-            path for folder in deploying for text in self._template_texts(folder) for path in _PATH.findall(text)
+            path for folder in parent_charts for text in self._template_texts(folder) for path in _PATH.findall(text)
         }
-        named = {chart for path in named_paths for chart in self._charts_meant_by(path)}
+        child_charts = {chart for path in named_paths for chart in self._charts_meant_by(path)}
         # These charts are named in a template, but this environment's values didn't deploy them.
-        unreached = sorted(named.difference(self._reached, deploying))
+        unreached = sorted(child_charts.difference(self._reached, parent_charts))
         rejected = [
             chart
             for chart in unreached
@@ -206,7 +228,8 @@ class Expansion:
 
     def _charts_meant_by(self, path: str) -> list[str]:
         """Return the charts that the `path` of an Application in a template may mean, such as `apps/{{ $name }}`."""
-        pattern = re.compile("[^/]+".join(map(re.escape, _ACTION.split(path))))
+        literal_pieces = map(re.escape, _ACTION.split(path))
+        pattern = re.compile("[^/]+".join(literal_pieces))  # each `{{ ... }}` matches within one folder name
         meant = [chart for chart in self._workspace.charts.folders if pattern.fullmatch(chart)]
         # A templated path only counts if it led to at least one chart, which shows that the template was rendered.
         return meant if path in meant or not self._reached.isdisjoint(meant) else []
@@ -223,10 +246,11 @@ class Expansion:
         """Return the folders that only the deployers of other environments name, and mark such charts as mentioned."""
         workspace = self._workspace
         other_deployers = [resource for cluster in self._all_clusters() for resource in cluster.passed_over]
-        words = _DEPLOYER_API_GROUPS if workspace.charts.folders else DEPLOYER_API_VERSIONS
+        # With local charts, search more widely, because a HelmRelease may name one of their folders.
+        deployer_markers = _DEPLOYER_API_GROUPS if workspace.charts.folders else DEPLOYER_API_VERSIONS
         selected_paths = self._reached.union(self._roots.closure(chosen))
         for path, text in workspace.texts.items():
-            if path not in selected_paths and any(word in text for word in words):
+            if path not in selected_paths and any(word in text for word in deployer_markers):
                 other_deployers += filter(is_deployer, map(Resource, workspace.objects(path)))
         empty_cluster = Cluster(workspace, "", "")
         foreign = {
@@ -239,8 +263,10 @@ class Expansion:
     def _drop_rejected_roots(self, roots: Iterable[str], reach: AppliedFolders) -> None:
         """Drop the clusters of those deploying roots that nothing applies and that selection rejects."""
         for root in roots:
-            is_unreached = root in self._clusters and not self._clusters[root][0].is_complete
-            if is_unreached and not self._repository.keeps(UnreachedLeader(root, self._form(root), reach)):
+            if root not in self._clusters:
+                continue
+            is_applied_by_flux = self._clusters[root][0].is_complete
+            if not is_applied_by_flux and not self._repository.keeps(UnreachedLeader(root, self._form(root), reach)):
                 del self._clusters[root]
 
     def _apply_rest(self, roots: Sequence[str], reach: AppliedFolders) -> None:
@@ -258,8 +284,8 @@ class Expansion:
 
         for root in filter(is_needed, overlays):
             self._apply_root(root)
-        folders: dict[str, list[PlainFile]] = {}
-        applied = list(map(summarize_cluster, self._all_clusters()))
+        files_by_folder: dict[str, list[PlainFile]] = {}
+        cluster_summaries = list(map(summarize_cluster, self._all_clusters()))
         for root in roots:
             if self._form(root) != MANIFEST or not is_needed(root):
                 continue
@@ -268,14 +294,18 @@ class Expansion:
                 resource for resource in resources if _is_complete_workload(resource.part)
             )
             namespaces = {resource.namespace for resource in resources} - {""}
-            file = PlainFile(root, MANIFEST, workloads_in(resources), complete_workloads, namespaces, applied)
-            folders.setdefault(posixpath.dirname(root), []).append(file)
-        for root in (file.path for file in self._repository.keep(chain(*folders.values()))):
-            text = self._workspace.texts[root]
-            if root.endswith((".yaml", ".yml", ".json")) and not any(word in text for word in _NEEDS_EXPANSION):
-                self._plain.add(root)
+            file = PlainFile(root, MANIFEST, workloads_in(resources), complete_workloads, namespaces, cluster_summaries)
+            files_by_folder.setdefault(posixpath.dirname(root), []).append(file)
+        for file in self._repository.keep(chain(*files_by_folder.values())):
+            if self._needs_expansion(file.path):
+                self._apply_root(file.path)
             else:
-                self._apply_root(root)
+                self._plain.add(file.path)
+
+    def _needs_expansion(self, path: str) -> bool:
+        """Return False for a plain YAML or JSON file that the Kubernetes importer can read directly."""
+        text = self._workspace.texts[path]
+        return not path.endswith((".yaml", ".yml", ".json")) or any(word in text for word in _NEEDS_EXPANSION)
 
 
 def _is_complete_workload(document: Part) -> bool:

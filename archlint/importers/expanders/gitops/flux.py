@@ -29,7 +29,8 @@ OTHER_REPOSITORY_ADVICE = "also run archlint in the repository it points to"
 def folder_of(kustomization: Resource, cluster: Cluster) -> str | None:
     """Return the folder that a Kustomization applies, or None if it is in another repository."""
     spec = kustomization.part["spec"]
-    path = substitute_value(spec["path"], _variables(kustomization, cluster)[0], is_complete=False)
+    variables, _ = _variables(kustomization, cluster)
+    path = substitute_value(spec["path"], variables, is_complete=False)
     if spec["sourceRef"]["kind"].text() == "ExternalArtifact":
         path = _path_in_repository(path, spec["sourceRef"]["name"].text(), cluster)
     return cluster.workspace.folder(path, _source_url(spec["sourceRef"], kustomization, cluster))
@@ -127,13 +128,16 @@ def chart_of(release: Resource, cluster: Cluster) -> tuple[str | None, str, str]
     if spec["chartRef"].is_mapping:
         source = cluster.find(spec["chartRef"], release)
         if source is None or not source["spec"]["chart"]:
+            # Unlike a HelmChart, an OCIRepository has no `chart` field. Its URL ends in the chart's name.
             registry_url, _, name = _source_url(spec["chartRef"], release, cluster).rpartition("/")
             return None, name, registry_url
         chart = source["spec"]
     url = _source_url(chart["sourceRef"], release, cluster)
     folder = None
     if chart["sourceRef"]["kind"].text() != "HelmRepository":
-        folder = cluster.workspace.folder(chart["chart"] or spec["chart"]["path"] or spec.with_value(UNKNOWN), url)
+        # Flux v1 writes `path` and `name` directly under `spec.chart`.
+        path = chart["chart"] or spec["chart"]["path"] or spec.with_value(UNKNOWN)
+        folder = cluster.workspace.folder(path, url)
     name = posixpath.basename((chart["chart"].text() or spec["chart"]["name"].text() or release.name).rstrip("/"))
     return folder if folder in cluster.workspace.charts.folders else None, name, url
 
@@ -147,15 +151,19 @@ def install(release: Resource, cluster: Cluster) -> None:
         )
         return
     folder, chart, source = chart_of(release, cluster)
-    target = spec["targetNamespace"].text()
-    name = spec["releaseName"].text() or "-".join(filter(None, (target, release.name)))
+    target_namespace = spec["targetNamespace"].text()
+    name = spec["releaseName"].text() or "-".join(filter(None, (target_namespace, release.name)))
     values = tuple(filter(None, _values(release, folder, cluster)))
     origin = release.part["metadata"]["name"].value_origin
     version = spec["chart"]["spec"]["version"].text() or ""
     chart_source = cluster.find(spec["chartRef"], release) if spec["chartRef"].is_mapping else None
-    declared = (chart_source["spec"] if chart_source else spec["chart"], spec["valuesFrom"], spec["postRenderers"])
-    namespace = target or release.namespace
-    build = cluster.rendered(Release(name, namespace, folder, chart, values, origin, source, version, declared))
+    declaring_parts = (
+        chart_source["spec"] if chart_source else spec["chart"],
+        spec["valuesFrom"],
+        spec["postRenderers"],
+    )
+    namespace = target_namespace or release.namespace
+    build = cluster.rendered(Release(name, namespace, folder, chart, values, origin, source, version, declaring_parts))
     for renderer in spec["postRenderers"].each():
         build.is_partial = False  # a remote chart's objects have names that archlint made up
         cluster.workspace.builder.apply(build, renderer["kustomize"], "", cluster.path_of(renderer))
@@ -168,22 +176,28 @@ def _values(release: Resource, folder: str | None, cluster: Cluster) -> Iterator
     chart = spec["chart"]["spec"]
     is_optional = bool(chart["ignoreMissingValuesFiles"].flag())
     for name in filter(Part.text, (chart["valuesFile"], *chart["valuesFiles"].each())):
-        yield (
-            cluster.workspace.values("", name, is_optional=is_optional, is_here=True)
-            if folder is not None
-            else name.with_value(UNKNOWN)
-        )
+        if folder is None:  # the file is inside a remote chart
+            yield name.with_value(UNKNOWN)
+        else:
+            yield cluster.workspace.values("", name, is_optional=is_optional, is_here=True)
     targeted = []
     for reference in spec["valuesFrom"].each():
-        source = cluster.find(reference, release)
-        value = reference.with_value(None if source is None and reference["optional"].flag() else UNKNOWN)
-        if source is not None and reference["kind"].text() == "ConfigMap":
-            value = source["data"][reference["valuesKey"].text() or "values.yaml"]
+        value = _referenced_value(reference, release, cluster)
         if path := reference["targetPath"].text():
-            targeted.append(
-                (path, value.with_value(parse_scalar(value.value)) if isinstance(value.value, str) else value)
-            )
+            if isinstance(value.value, str):
+                value = value.with_value(parse_scalar(value.value))
+            targeted.append((path, value))
         else:
             yield inline_values(value)
     yield spec["values"]
     yield from assignments(targeted)
+
+
+def _referenced_value(reference: Part, release: Resource, cluster: Cluster) -> Part:
+    """Return the data that a `valuesFrom` entry names. It is unknown for a Secret or a missing required source."""
+    source = cluster.find(reference, release)
+    if source is None:
+        return reference.with_value(None if reference["optional"].flag() else UNKNOWN)
+    if reference["kind"].text() == "ConfigMap":
+        return source["data"][reference["valuesKey"].text() or "values.yaml"]
+    return reference.with_value(UNKNOWN)

@@ -50,6 +50,7 @@ def _next_batch(cluster: Cluster, done: set[Identity]) -> list[Resource]:
         batch = [resource for resource in waiting if (resource.group, resource.kind) == (group, kind)]
         if not batch:
             continue
+        # A cluster is complete once Flux has applied its root folder.
         if kind == "Kustomization" and not cluster.is_complete:
             # One that applies the root goes first and alone, because it patches the others and sets their variables.
             applying_root = [resource for resource in batch if flux.applies_root(resource, cluster)]

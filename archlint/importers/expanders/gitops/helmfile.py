@@ -50,7 +50,7 @@ def _is_helmfile(path: str, text: str) -> bool:
 def deploy(workspace: Workspace, root: str) -> Cluster:
     """Return a cluster with the objects of all releases of a helmfile."""
     cluster = Cluster(workspace, root, FORM)
-    _Helmfile(cluster, root, None, []).deploy()
+    _Helmfile(cluster, root, environment=None, inherited_values=[]).deploy()
     return cluster
 
 
@@ -108,7 +108,8 @@ class _Helmfile:
         names = [name for name, _ in self._state["environments"].items()]
         repository = self._workspace.repository
         if not names:  # the files that it reads may still be named after environments
-            return _DEFAULT if ".Environment.Name" not in self._empty_part.file.text else repository.wanted.name
+            helmfile_text = self._empty_part.file.text
+            return repository.wanted.name if ".Environment.Name" in helmfile_text else _DEFAULT
         if chosen := repository.choose(names):
             return chosen
         if _DEFAULT in names:
@@ -143,19 +144,21 @@ class _Helmfile:
 
     def _merge_keys(self, document: Part, keys: Sequence[str]) -> None:
         """Merge these keys of a document into the state. `bases` are loaded, and lists are appended."""
-        for key in filter(document.__getitem__, keys):
+        for key in keys:
+            value = document[key]
+            if not value:
+                continue
             if key == "bases":
-                for base in document[key].each():
+                for base in value.each():
                     self._load(self._workspace.path(self._folder, base.text() or "") or "")
-            elif document[key].is_unknown:
+            elif value.is_unknown:
                 reason = f"its `{key}` setting depends on values that no file sets"
                 self._gaps[Gap(self._path, FORM, reason, _RENDER_ADVICE, key=key)] = None
-            elif document[key].is_list:
-                self._state = with_entry(
-                    self._state, key, with_items(document[key], [*self._state[key].each(), *document[key].each()])
-                )
+            elif value.is_list:
+                items = [*self._state[key].each(), *value.each()]
+                self._state = with_entry(self._state, key, with_items(value, items))
             else:
-                self._state = with_entry(self._state, key, merged(self._state[key], document[key]))
+                self._state = with_entry(self._state, key, merged(self._state[key], value))
         if "values" in keys and (document["values"] or document["environments"]):
             self._update_values()
 
@@ -199,9 +202,10 @@ class _Helmfile:
                 yield from [entry.with_value(UNKNOWN)] if documents is None else documents
             else:
                 yield self._workspace.values("", entry.with_value(path))
-        # Any other missing file is optional, or it stops helmfile.
+        # A file that archlint can't reach has unknown values. Any other missing file is optional, or stops helmfile.
+        is_remote = "://" in name or "::" in name
         may_be_outside = with_slashes(name).startswith("../")
-        if not self._paths(name) and ("://" in name or "::" in name or UNKNOWN_TEXT in name or may_be_outside):
+        if not self._paths(name) and (is_remote or may_be_outside or UNKNOWN_TEXT in name):
             yield entry.with_value(UNKNOWN)
 
     def _paths(self, name: str) -> list[str]:
@@ -247,7 +251,6 @@ class _Helmfile:
     def _install(self, release: Part) -> None:
         """Add the objects of a release to the cluster, with its patches, unless the release is switched off."""
         name = release["name"].text()
-        chart = release["chart"].text() or ""
         condition_path = (release["condition"].text() or "").split(".")
         installed = release["installedTemplate"] or release["installed"]
         is_disabled = installed.flag() is False
@@ -263,44 +266,38 @@ class _Helmfile:
                 FORM,
                 "a release depends on values that no file sets",
                 _RENDER_ADVICE,
-                key=release["name"].text() or "unnamed",
+                key="unnamed",
             )
             return
-        namespace = release["namespace"] or self._state["namespace"]
-        folder = self._workspace.repository.resolve(self._folder, chart) if chart else None
-        if (
-            folder is not None
-            and folder not in self._workspace.charts.folders
-            and self._workspace.repository.is_folder(folder)
-        ):
-            # helmfile also accepts a folder of manifests or a kustomization as a chart.
-            build = self._workspace.directory(folder, recurse=True)
-            set_namespace(build, namespace)
-        else:
-            build = self._render_release(
-                release, folder if folder in self._workspace.charts.folders else None, namespace
-            )
-        patches = {"patchesStrategicMerge": release["strategicMergePatches"], "patches": release["jsonPatches"]}
-        build.is_partial = False
-        self._workspace.builder.apply(build, placed(patches, release.origin), self._folder, self._path)
+        build = self._build_release(release)
 
         if not is_certain(installed) or (any(condition_path) and self._values.at(*condition_path).is_unknown):
             build.resources = [resource.with_part(as_undecided(resource.part)) for resource in build.resources]
         context = release["kubeContext"] or self._state["helmDefaults"]["kubeContext"]
         self._cluster.add(build, context.text() or "")
 
+    def _build_release(self, release: Part) -> Build:
+        """Return the objects of a release's chart or folder, with its patches applied."""
+        workspace = self._workspace
+        chart = release["chart"].text()
+        namespace = release["namespace"] or self._state["namespace"]
+        folder = workspace.repository.resolve(self._folder, chart) if chart else None
+        if folder in workspace.charts.folders:
+            build = self._render_release(release, folder, namespace)
+        elif folder is not None and workspace.repository.is_folder(folder):
+            # helmfile also accepts a folder of manifests or a kustomization as a chart.
+            build = workspace.directory(folder, recurse=True)
+            set_namespace(build, namespace)
+        else:
+            build = self._render_release(release, folder=None, namespace=namespace)
+        patches = {"patchesStrategicMerge": release["strategicMergePatches"], "patches": release["jsonPatches"]}
+        build.is_partial = False  # otherwise a patch that matches nothing would create its target
+        workspace.builder.apply(build, placed(patches, release.origin), self._folder, self._path)
+        return build
+
     def _render_release(self, release: Part, folder: str | None, namespace: Part) -> Build:
         """Return the objects of a release's chart, rendered with its `values`, `secrets` and `set` entries."""
-        entries = (entry for key in ("valuesTemplate", "values") for entry in release[key].each())
-        values = [part for entry in entries for part in self._values_of(entry, release) if part]
-        secrets = (part for entry in release["secrets"].each() for part in self._values_of(entry, release) if part)
-        # Under the key `secrets`, an unreadable file is assumed not to set replica counts or resources.
-        values += (release["secrets"].with_value(UNKNOWN) if part.is_unknown else part for part in secrets)
-        settings = (entry for key in ("set", "setString", "setTemplate") for entry in release[key].each())
-        values += assignments(
-            (entry["name"].text() or "", entry.first("value", "values") or entry.with_value(UNKNOWN))
-            for entry in settings
-        )
+        values = self._release_values(release)
         source, _, chart = (release["chart"].text() or "").rstrip("/").rpartition("/")
         name = release["name"]
         return self._cluster.rendered(
@@ -315,6 +312,27 @@ class _Helmfile:
                 version=release["version"].text() or "",
             )
         )
+
+    def _release_values(self, release: Part) -> list[Part]:
+        """Return the layers of a release's values, lowest priority first: `values`, `secrets`, then `set`."""
+        layers: list[Part] = []
+        for key in ("valuesTemplate", "values"):
+            for entry in release[key].each():
+                layers += [part for part in self._values_of(entry, release) if part]
+
+        for entry in release["secrets"].each():
+            for part in self._values_of(entry, release):
+                if not part:
+                    continue
+                # Under the key `secrets`, an unreadable file is assumed not to set replica counts or resources.
+                layers.append(release["secrets"].with_value(UNKNOWN) if part.is_unknown else part)
+
+        settings = []
+        for key in ("set", "setString", "setTemplate"):
+            for entry in release[key].each():
+                value = entry.first("value", "values") or entry.with_value(UNKNOWN)
+                settings.append((entry["name"].text() or "", value))
+        return layers + assignments(settings)
 
     def _source_of(self, alias: str, chart: str) -> str:
         """Return the URL of a chart's repository if that names its well-known publisher, or else the alias."""

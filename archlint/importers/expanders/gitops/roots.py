@@ -28,10 +28,12 @@ class Roots:
 
     def overlays(self) -> list[str]:
         """Return the top kustomizations of the wanted environment; if it has none, the bases of the other overlays."""
-        deployable = [folder for folder in self.references if self._repository.purpose_of(folder) is None]
-        bases = {path for folder in deployable for path in self.references[folder] if path != folder}
-        bases = {path for path in bases if not self._repository.is_stated(path)}
-        tops = [folder for folder in self.references if folder not in bases and not self._is_component(folder)]
+        kustomizations = self.references.keys()
+        deployable = [folder for folder in kustomizations if self._repository.purpose_of(folder) is None]
+        included = {path for folder in deployable for path in self.references[folder] if path != folder}
+        # A path that the configuration names as deployed counts as a top even if another includes it.
+        bases = {path for path in included if not self._repository.is_stated(path)}
+        tops = [folder for folder in kustomizations if folder not in bases and not self._is_component(folder)]
         if not tops:  # they include each other
             tops = deployable[:1]
         candidates: list[str] = []
@@ -62,13 +64,15 @@ class Roots:
 
     def _split_by_environment(self, top: str) -> Iterator[str]:
         """Yield the folders to consider for a top kustomization: itself, its bases, or both."""
-        # Production may be the base of staging, and one kustomization may list all environments.
+        # Only a top that includes the wanted environment without being it needs splitting.
         wanted_bases = [base for base in self._bases(top) if self._repository.wanted.matches(base)]
         if not wanted_bases or self._repository.wanted.matches(top):
             yield top
         elif _is_environment(top):
+            # An overlay such as staging that builds on production.
             yield from (top, *wanted_bases)
         else:
+            # If it bundles several environments, choose among those instead.
             other_environments = [
                 base for base in self._bases(top) if base not in wanted_bases and _is_environment(base)
             ]

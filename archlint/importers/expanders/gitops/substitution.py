@@ -61,7 +61,8 @@ def substitute_value(part: Part, variables: Mapping[str, Part], *, is_complete: 
 
 def parse_scalar(text: str) -> object:
     """Return the number or boolean that YAML reads from the text without quotes, or else the text. `00` stays text."""
-    value = Memo()[text]
+    yaml_scalars = Memo()  # parses each text that is looked up in it
+    value = yaml_scalars[text]
     return value if isinstance(value, bool) or str(value) == text else text
 
 

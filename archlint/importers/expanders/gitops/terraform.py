@@ -54,6 +54,7 @@ def clusters(workspace: Workspace) -> Iterator[Cluster]:
 
 def _mark_calls(build: Build, resource: EvaluatedResource) -> None:
     """Record in each object of a build which calls of modules lead to it."""
+    # Only the origins matter, so each call is stored as an empty text at its location.
     call_chain = [placed("", origin) for origin in (*resource.calls, resource.origin)]
     for item in build.resources:
         item.part.value.put(WAY_THROUGH_CALLS, placed(call_chain, resource.origin))
@@ -91,8 +92,9 @@ def _objects(resource: EvaluatedResource, cluster: Cluster) -> Build:
     # Only an unknown object or a custom resource may be unread. Built-in workloads have no dot in their API group.
     custom_specs = [item.part["spec"] for item in resources if "." in item.group and item.part["spec"]]
     if resource.manifest_inputs:
-        cluster.inputs += _fingerprints(resource, custom_specs if objects else [placed("", resource.origin)], inputs)
-    return Build(resources, dict.fromkeys(map(cluster.path_of, objects)))
+        unread_parts = custom_specs if objects else [placed("", resource.origin)]
+        cluster.inputs += _fingerprints(resource, unread_parts, inputs)
+    return Build(resources, paths=dict.fromkeys(map(cluster.path_of, objects)))
 
 
 def _fingerprints(resource: EvaluatedResource, parts: Sequence[Part], inputs: ManifestInputs) -> Iterator[Inputs]:
@@ -107,19 +109,28 @@ def _fingerprints(resource: EvaluatedResource, parts: Sequence[Part], inputs: Ma
 def _release(resource: EvaluatedResource, workspace: Workspace) -> Release:
     """Return the release that a `helm_release` resource of Terraform describes."""
     body = without_links(resource.body)
-    keys = ("name", "namespace", "chart", "repository", "version")
-    name, namespace, chart, source, version = ((is_certain(body[key]) and body[key].text()) or "" for key in keys)
-    paths = (
-        path_among(workspace.repository, resource.folders, path)
-        for path in (posixpath.join(source, chart), chart)
-        if path
-    )
+    name = _known_text(body["name"])
+    namespace = _known_text(body["namespace"])
+    chart = _known_text(body["chart"])
+    source = _known_text(body["repository"])
+    version = _known_text(body["version"])
+
+    # A local chart's path is either `repository/chart` or `chart` alone.
+    written_paths = [path for path in (posixpath.join(source, chart), chart) if path]
+    paths = (path_among(workspace.repository, resource.folders, path) for path in written_paths)
     folder = next((path for path in paths if chart and path in workspace.charts.folders), None)
     if "://" in chart:
         source, _, chart = chart.rpartition("/")
     name = name or _fallback_name(resource)
     chart = posixpath.basename(chart.rstrip("/")) or name
     return Release(name, namespace, folder, chart, tuple(_values(body)), body["name"].origin, source, version)
+
+
+def _known_text(part: Part) -> str:
+    """Return a value's text, or "" if it is missing or partly unknown."""
+    if not is_certain(part):
+        return ""
+    return part.text() or ""
 
 
 def _values(body: Part) -> Iterator[Part]:
@@ -138,6 +149,7 @@ def _values(body: Part) -> Iterator[Part]:
             if name is not None:
                 pairs.append((name, value))
             elif key != "set_sensitive":
+                # An entry whose name is unknown may set any key.
                 yield entry.with_value(UNKNOWN)
     yield from assignments(pairs)
 
@@ -149,4 +161,6 @@ def _items(part: Part) -> list[Part]:
 
 def _fallback_name(resource: EvaluatedResource) -> str:
     """Return a name for an object whose name is not known, from the labels of its module and resource."""
-    return "-".join(label for label, _ in resource.steps[-2:] if label != "this").replace("_", "-") or "app"
+    module_and_resource = resource.steps[-2:]
+    labels = [label for label, _ in module_and_resource if label != "this"]
+    return "-".join(labels).replace("_", "-") or "app"

@@ -111,7 +111,7 @@ class Workspace:
         It is this repository if the path exists here. The root always exists, so for the root the repository's name
         decides.
         """
-        text = (path.text() or ("" if not path.is_unknown else UNKNOWN_TEXT)).strip("/")
+        text = UNKNOWN_TEXT if path.is_unknown else (path.text() or "").strip("/")
         if _is_only_for_windows(path):
             return None
         # Resolve the path from the repository root first, then from the searched folder.
@@ -138,15 +138,21 @@ class Workspace:
             return self.charts.values(path) or name.with_value(UNKNOWN)
         missing_path = self.repository.resolve(folder, name.text() or "")
         if is_here and not is_optional and is_certain(name) and missing_path:
-            has_backslash = _is_only_for_windows(name)
-            if has_backslash or self.repository.is_absent(missing_path):
-                problem = (
-                    "its path has a backslash, which doesn't work on Linux" if has_backslash else "it doesn't exist"
-                )
-                reason = f"a release refers to it, but {problem}"
-                is_secret = not has_backslash and is_auxiliary("file", missing_path.rpartition("/")[2])
-                self.repository.skip(Gap(missing_path, VALUES, reason, is_rejected=True, is_secret=is_secret))
+            self._report_missing_values(missing_path, name)
         return name.with_value(None if is_optional and not name.is_unknown else UNKNOWN)
+
+    def _report_missing_values(self, path: str, name: Part) -> None:
+        """Report a required values file if the deployment tool certainly won't find it either."""
+        if _is_only_for_windows(name):
+            problem = "its path has a backslash, which doesn't work on Linux"
+            is_secret = False
+        elif self.repository.is_absent(path):
+            problem = "it doesn't exist"
+            is_secret = is_auxiliary("file", posixpath.basename(path))
+        else:
+            return
+        reason = f"a release refers to it, but {problem}"
+        self.repository.skip(Gap(path, VALUES, reason, is_rejected=True, is_secret=is_secret))
 
     def path(self, folder: str, name: str) -> str | None:
         """Return the path of the existing file that `name` means in `folder`, or None.
@@ -178,6 +184,7 @@ class Workspace:
 
     def files(self, glob: str) -> list[str]:
         """Return the files of the repository that match a glob."""
+        # Narrow the search by the literal text after the last wildcard or slash, such as `.yaml`.
         ending = re.split(r"[][*?/]", posixpath.normpath(glob))[-1]
         return _matching_gitops_glob(glob, self.repository.named(f"*{ending}"))
 
@@ -212,6 +219,7 @@ class Workspace:
         return self.repository.choose(find(pattern.replace(UNKNOWN_TEXT, "*")))
 
     def _is_this_repository(self, url: str) -> bool:
+        """Return whether a git URL is empty, is known to be this repository's, or matches the checkout's name."""
         name = url.rstrip("/").removesuffix(".git").rpartition("/")[2].lower()
         return not url or url in self.own_urls or posixpath.basename(self.repository.root).lower().endswith(name)
 

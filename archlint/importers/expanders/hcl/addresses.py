@@ -99,14 +99,17 @@ def _address_in_attribute(block: Block, attribute: str, module: Address) -> Addr
     """Return the address, from the root, of the resource or module that a block's attribute names, or None."""
     steps = _reference_steps(block.attributes[attribute].expression) if attribute in block.attributes else []
     # Steps come in pairs: any number of `module.NAME`, then at most one `TYPE.NAME`.
-    pairs = [(kind, name, key) for (kind, _), (name, key) in zip(steps[::2], steps[1::2], strict=False)]
-    if not pairs or len(steps) % 2 or any(kind != "module" for kind, _, _ in pairs[:-1]):
+    if not steps or len(steps) % 2:
         return None
-    calls = (*module.modules, *((name, key) for kind, name, key in pairs if kind == "module"))
-    kind, name, key = pairs[-1]
-    return (
-        replace(module, modules=calls) if kind == "module" else Address(TERRAFORM, module.scope, kind, name, key, calls)
-    )
+    calls = module.modules
+    for position in range(0, len(steps), 2):
+        kind, _ = steps[position]
+        name, key = steps[position + 1]
+        if kind != "module":
+            is_last_pair = position + 2 == len(steps)
+            return Address(TERRAFORM, module.scope, kind, name, key, calls) if is_last_pair else None
+        calls = (*calls, (name, key))
+    return replace(module, modules=calls)
 
 
 def _reference_steps(expression: Expression) -> list[Step]:
@@ -115,7 +118,10 @@ def _reference_steps(expression: Expression) -> list[Step]:
         case Name():
             return [(expression.name, None)]
         case Index(source, Literal(int() | str() as key)) if steps := _reference_steps(source):
-            return [*steps[:-1], (steps[-1][0], key)] if expression.in_brackets else [*steps, (str(key), None)]
+            if not expression.in_brackets:  # `.b` is a new step
+                return [*steps, (str(key), None)]
+            last_name, _ = steps[-1]  # `["x"]` is the key of the step before it
+            return [*steps[:-1], (last_name, key)]
         case Index(source, _):  # `each.key` of an `import` block
             return _reference_steps(source)
     return []

@@ -26,6 +26,7 @@ def assignments_from(place: Origin) -> list[Assignment]:
 
 
 def _in_block(block: Block, path: KeyPath) -> Iterator[Assignment]:
+    """Yield the key path and origin of each attribute and object entry in a block, at any depth."""
     for key, attribute in block.attributes.items():
         if attribute.origin:
             yield (*path, key), attribute.origin
@@ -38,11 +39,15 @@ def _in_block(block: Block, path: KeyPath) -> Iterator[Assignment]:
 
 
 def _in_dynamic_block(block: Block, path: KeyPath) -> Iterator[Assignment]:
+    """Yield the assignments in a `dynamic` block.
+
+    Its `for_each` decides whether the block exists, so it also counts as an assignment to the block and to each key.
+    """
     inside = [assignment for content in block.of("content") for assignment in _in_block(content, path)]
-    switch = block.attributes.get("for_each")
-    if switch and switch.origin:
-        yield path, switch.origin
-        yield from ((inner_path, switch.origin) for inner_path, _ in inside)
+    for_each = block.attributes.get("for_each")
+    if for_each and for_each.origin:
+        yield path, for_each.origin
+        yield from ((inner_path, for_each.origin) for inner_path, _ in inside)
     yield from inside
 
 

@@ -25,5 +25,7 @@ def comments_of(file: SourceFile) -> list[Comment]:
         if file.text.startswith("//", start):
             characters[start : start + 2] = "# "
         elif block_comment := _BLOCK.match(file.text, start):
-            characters[start : block_comment.end()] = "#" + block_comment[1].strip().rjust(len(block_comment[0]) - 1)
+            content = block_comment[1].strip()
+            end = block_comment.end()
+            characters[start:end] = "#" + content.rjust(end - start - 1)
     return directives_in("".join(characters), file.lines, lambda index: index not in starts)

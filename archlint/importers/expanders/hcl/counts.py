@@ -47,7 +47,9 @@ def _deciding_place(expression: Expression, scope: Scope) -> Origin | None:
         case For(source=source):
             return _deciding_place(source, scope)
         case Call(name=name, arguments=arguments) if name in _KEEP_THE_SIZE and arguments:
-            return _deciding_place(arguments[:2][-1], scope)  # `range` may have a start before its end
+            # In `range(start, end)`, the second argument decides the size.
+            size_argument = arguments[1] if len(arguments) > 1 else arguments[0]
+            return _deciding_place(size_argument, scope)
         case Conditional():
             return _deciding_place_of_choice(expression, scope)
     return _value_of(expression, scope).origin
@@ -57,6 +59,8 @@ def _deciding_place_of_choice(choice: Conditional, scope: Scope) -> Origin | Non
     """Return where the count of a conditional's chosen branch is written.
 
     If that is unknown, return the condition's literal, provided that flipping it gives a higher count.
+
+    For `var.ha ? 2 : 1`, that is the line `ha = false`.
     """
     condition = _value_of(choice.condition, scope)
     if not isinstance(condition.data, bool):

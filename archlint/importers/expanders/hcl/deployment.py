@@ -62,17 +62,20 @@ class Deployment:
         # The message does not quote the source, because that may hold a token.
         problem = "is missing or outside the repository" if is_local else "is not in this repository"
         folder = self.repository.resolve(posixpath.dirname(path), source.text or "") if is_local else None
-        is_absent = folder is not None and not self.repository.is_folder(folder) and self.repository.is_absent(folder)
-        if is_absent:
+        # A local folder that certainly doesn't exist makes Terraform fail too.
+        is_broken_path = (
+            folder is not None and not self.repository.is_folder(folder) and self.repository.is_absent(folder)
+        )
+        if is_broken_path:
             advice = "fix its `source`"
         elif is_local or path.endswith(".hcl"):
             advice = PLAN_ADVICE
         else:
             advice = INIT_ADVICE
         reason = f"module '{name}' {problem}"
-        gap = Gap(path, "Terraform module", reason, advice, is_rejected=is_absent, subject=name, fed_by=fed_by)
-        if not is_absent and is_auxiliary("module", " ".join(words_of_module(source))):
+        gap = Gap(path, "Terraform module", reason, advice, is_rejected=is_broken_path, subject=name, fed_by=fed_by)
+        if not is_broken_path and is_auxiliary("module", " ".join(words_of_module(source))):
             gap = replace(gap, is_auxiliary=True, instance=instance)
-        if source.origin is not None and not is_absent:  # units of Terragrunt include it from a shared file
+        if source.origin is not None and not is_broken_path:  # Terragrunt may set `source` in a shared file
             self.repository.skip(gap.also_fed_by(extent_of_block(source.origin)))
         self.repository.skip(gap)

@@ -44,15 +44,15 @@ def path_from(repository: Repository, folder: str, path: str) -> str | None:
     """
     start = "" if is_absolute(path) else absolute(folder)
     full_path = posixpath.normpath(posixpath.join(start, with_slashes(path)))
-    if (
-        not f"{full_path}/".startswith(f"{TOP}/")
-        or ".git" in full_path.lower().split("/")
-        or "\0" in full_path
-        or len(full_path) > 4096
-    ):
+    is_in_repository = f"{full_path}/".startswith(f"{TOP}/")  # HCL sees the repository root as `TOP`
+    if not is_in_repository or ".git" in full_path.lower().split("/"):
+        return None
+    is_valid_path = "\0" not in full_path and len(full_path) <= 4096
+    if not is_valid_path:
         return None
     if posixpath.isabs(path):
         return repository.resolve("", full_path[len(TOP) + 1 :])
+    # Below the starting folder, cutting off the prefix gives the relative path.
     if start and full_path.startswith(f"{start}/"):
         return repository.resolve(folder, full_path[len(start) + 1 :])
     return repository.resolve(folder, posixpath.relpath(full_path, absolute(folder)))
@@ -127,19 +127,19 @@ class FileReader(Evaluator):
             return NOT_KNOWN
         steps = pattern.text.split("/")
         # The folders before the first wildcard decide where the search starts.
-        fixed_steps = next((index for index, step in enumerate(steps) if set(step) & set("*?[{")), len(steps) - 1)
-        top = path_from(self.repository, self.folders[0], posixpath.join(folder, *steps[:fixed_steps]))
-        if top is None:
+        literal_count = next((index for index, step in enumerate(steps) if set(step) & set("*?[{")), len(steps) - 1)
+        start_folder = path_from(self.repository, self.folders[0], posixpath.join(folder, *steps[:literal_count]))
+        if start_folder is None:
             return NOT_KNOWN
-        patterns = [choice.split("/") for choice in _expand_braces("/".join(steps[fixed_steps:]))]
+        patterns = [choice.split("/") for choice in _expand_braces("/".join(steps[literal_count:]))]
         matches = []
-        spans_subfolders = fixed_steps < len(steps) - 1 or "**" in steps[-1]
-        paths = self.repository.below(top) if spans_subfolders else self.repository.files_in(top)
+        spans_subfolders = literal_count < len(steps) - 1 or "**" in steps[-1]
+        paths = self.repository.below(start_folder) if spans_subfolders else self.repository.files_in(start_folder)
         for path in paths:
-            names = path.removeprefix(f"{top}/").split("/")
+            names = path.removeprefix(f"{start_folder}/").split("/")
             self.budget.spend(len(patterns) * len(steps))
             if any(_matches_fileset_glob(names, choice) for choice in patterns):
-                matches.append(posixpath.normpath("/".join([*steps[:fixed_steps], *names])))
+                matches.append(posixpath.normpath("/".join([*steps[:literal_count], *names])))
         return Value(SetOf(map(Value, sorted(matches))))
 
 

@@ -28,7 +28,7 @@ class Environment:
     def __init__(self, repository: Repository, paths: Iterable[str], elsewhere: Callable[[], str | None]) -> None:
         self._repository = repository
         self._paths = list(paths)
-        self._elsewhere = elsewhere
+        self._fallback_spelling = elsewhere
 
     @property
     def name(self) -> Value:
@@ -55,7 +55,10 @@ class Environment:
 
     @cached_property
     def _spelling(self) -> str | None:
-        """Return how this root module spells the wanted environment, from its paths or its text, or None."""
+        """Return how this root module spells the wanted environment, from its paths or its text, or None.
+
+        For example `prod`, `prd` or `production`. The last resort is the name that the user asked for.
+        """
         spellings = self._repository.wanted.spellings
         words_in_paths: set[str] = set()
         for path in self._paths:
@@ -67,7 +70,7 @@ class Environment:
         for candidate in spellings:
             if candidate in words_in_paths:
                 return candidate
-        spelling = spelling_in(self._repository, self._paths) or self._elsewhere()
+        spelling = spelling_in(self._repository, self._paths) or self._fallback_spelling()
         return spelling or self._repository.inventory.choice.environment
 
 
@@ -97,7 +100,12 @@ def plain_words_in(repository: Repository, paths: Iterable[str]) -> dict[str, st
     words: dict[str, set[str]] = {}
     for name, word in _ASSIGNED_WORD.findall(text):
         words.setdefault(name, set()).add(word)
-    return {name: min(values) for name, values in words.items() if len(values) == 1 and not TOKEN.search(min(values))}
+    constants = {}
+    for name, values in words.items():
+        word, *other_words = values
+        if not other_words and not TOKEN.search(word):  # a pipeline replaces a token such as `__env__`
+            constants[name] = word
+    return constants
 
 
 def _joined_text(repository: Repository, paths: Iterable[str]) -> str:
@@ -108,6 +116,7 @@ def _joined_text(repository: Repository, paths: Iterable[str]) -> str:
 def _mentions(word: str, text: str) -> tuple[int, int]:
     """Return how often a word occurs as a key or in a comparison, and how often as any quoted string."""
     name = re.escape(word)
+    # These match what follows the word: in `"prod" =`, `"prod":` or `prod =`, and in `== "prod"` or `!= "prod"`.
     key = rf'(?<="{name})" ?[:=]|(?<![\w-]{name}) *+='
     compared = rf'(?:(?<=[!=]="{name})|(?<=[!=]= "{name}))"'
     # A pattern that begins with its word is found many times as fast.

@@ -80,6 +80,7 @@ def evaluate(repository: Repository, planned: Mapping[str, Collection[str]]) -> 
             for folder in roots.survey.wanted
         )
         folders = [root.path for root in repository.keep(candidates)]
+        # The folders that aren't evaluated may still manage resources, so record them as hidden.
         other_folders = set(map(posixpath.dirname, repository.named(*MODULE_FILES, *UNIT_FILES))).difference(folders)
         repository.production.hidden += (
             Address(TERRAFORM, folder) for folder in sorted(other_folders) if _may_deploy(folder, roots)
@@ -110,10 +111,11 @@ def _resources_of_root(folder: str, roots: TerraformRoots, survey_key: str) -> l
     """Return the resources of one root module, from the cache if possible, and record its other results."""
     repository = roots.repository
     budget = roots.budget
-    share = roots.budget.next_share()
-    expand = partial(_outcome, folder, roots.survey, share)
-    kinds = _RootResult, EvaluatedResource, Move, Address, Inputs, RootVariables, Feed, ManifestInputs
-    outcome = in_isolation(repository, folder, ("root", survey_key, share), expand, kinds) or expand(repository)
+    step_allowance = roots.budget.next_share()
+    evaluate_root = partial(_outcome, folder, roots.survey, step_allowance)
+    cached_types = _RootResult, EvaluatedResource, Move, Address, Inputs, RootVariables, Feed, ManifestInputs
+    cache_key = ("root", survey_key, step_allowance)
+    outcome = in_isolation(repository, folder, cache_key, evaluate_root, cached_types) or evaluate_root(repository)
     budget.spend(outcome.steps)
     repository.production.moves += outcome.moves
     repository.production.imports += outcome.imports
@@ -124,6 +126,7 @@ def _resources_of_root(folder: str, roots: TerraformRoots, survey_key: str) -> l
     for address, provenance in outcome.provenance.items():
         # A tracer is a function that returns the provenance, so `copy` isn't called here.
         tracers_of(repository.production)[address] = provenance.copy
+    # A root that hit a limit may have resources that archlint didn't see.
     if exceeded := dict.fromkeys((*budget.exceeded, *outcome.exceeded)):
         repository.production.hidden.append(Address(TERRAFORM, folder))
     for reason in exceeded:
@@ -184,10 +187,12 @@ def _add_scope(outcome: _RootResult, scope: Scope, folder: str) -> None:
     instances = list(_instances_among(members, scope))
     regions = dict(provider_setting_by_instance("region", scope, {}))
     projects = dict(provider_setting_by_instance("project", scope, {}))
-    root = posixpath.relpath(f"/{folder}", f"/{scope.repository.folder}")
-    major = min_major_version(scope, "aws")
+    relative_folder = posixpath.relpath(f"/{folder}", f"/{scope.repository.folder}")
+    aws_provider_major = min_major_version(scope, "aws")
     outcome.resources += (
-        evaluated(instance, folder, root, regions.get(instance.id), projects.get(instance.id), major)
+        evaluated(
+            instance, folder, relative_folder, regions.get(instance.id), projects.get(instance.id), aws_provider_major
+        )
         for instance in instances
         if is_needed(instance)
     )

@@ -23,7 +23,8 @@ def image_expressions(value: Value, origin: Origin, depth: int = 0) -> Iterator[
     if depth > MAX_NESTING:
         return
     if isinstance(data, Unknown):  # container definitions from a heredoc or `templatefile`
-        yield from _IMAGE_IN_JSON.findall(_with_fingerprints(value, origin)) if data.pieces else ()
+        if data.pieces:
+            yield from _IMAGE_IN_JSON.findall(_with_fingerprints(value, origin))
     elif isinstance(data, dict) and "image" in data:
         yield _with_fingerprints(data["image"], origin)
     elif isinstance(data, dict | list):
@@ -41,6 +42,10 @@ def _with_fingerprints(value: Value, origin: Origin, depth: int = 0) -> str:
     if data.pieces:
         return "".join(_with_fingerprints(piece, origin, depth + 1) for piece in data.pieces)
     inputs = [feed.fingerprint for feed in feeds_of([value], origin)]
-    if data.derivation is None or feed_at(origin, GAP).fingerprint in inputs:
+    if data.derivation is None:
         return GAP
-    return f"${{{feed_at(origin, (inputs, value.links)).fingerprint}}}"
+    untraceable_input = feed_at(origin, GAP).fingerprint
+    if untraceable_input in inputs:
+        return GAP
+    combined_fingerprint = feed_at(origin, (inputs, value.links)).fingerprint
+    return f"${{{combined_fingerprint}}}"

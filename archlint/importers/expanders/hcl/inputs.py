@@ -29,6 +29,7 @@ def inputs_in(members: Iterable[Instance | ModuleCall], root: str) -> Iterator[I
             address = address_of(member, root)
         else:
             is_remote = member.child is None or member.child.is_stand_in
+            # A call without an origin is inside a remote module, so the user didn't write it.
             if member.block.origin is None or not is_remote:
                 continue
             address = Address(TERRAFORM, root, modules=tuple((call.label, call.key) for call in member.calls))

@@ -73,4 +73,7 @@ def _meets_constraint(version: list[int], sign: str, bound: list[int]) -> bool:
     """Return whether a version meets one constraint, such as `>= 1.2`. `~>` lets only the last number grow."""
     pinned_length = max(len(bound) - 1, 1) if sign == "~>" else 0
     compare = _COMPARISONS.get(sign, operator.ne)
-    return version[:pinned_length] == bound[:pinned_length] and bool(compare(version, [*bound, 0, 0][:3]))
+    if version[:pinned_length] != bound[:pinned_length]:
+        return False
+    three_part_bound = [*bound, 0, 0][:3]
+    return bool(compare(version, three_part_bound))

@@ -66,7 +66,10 @@ class ModuleEvaluator(FileReader):
 
 
 def copies_of(block: Block, evaluator: Evaluator) -> list[BlockCopy]:
-    """Return the instances that a block's `count` or `for_each` makes, or one without either. Raises LimitError."""
+    """Return the instances that a block's `count` or `for_each` makes, or one without either. Raises LimitError.
+
+    If their number is unknown, one uncertain copy stands for all, and keeps the unknown value for tracing.
+    """
     label = block.labels[-1]
     if "count" in block.attributes:
         count = _count_value(evaluator.once(block.attributes["count"]), evaluator)
@@ -76,7 +79,7 @@ def copies_of(block: Block, evaluator: Evaluator) -> list[BlockCopy]:
             copies = [BlockCopy(label, number, {"count": Value({"index": Value(number)})}) for number in range(count)]
     elif "for_each" in block.attributes:
         copies = [
-            BlockCopy(label, key.text, {"each": Value({"key": key, "value": item})}, not key.is_unknown)
+            BlockCopy(label, key.text, {"each": Value({"key": key, "value": item})}, is_certain=not key.is_unknown)
             for key, item in _for_each_pairs(evaluator.once(block.attributes["for_each"]), evaluator, has_numbers=False)
         ]
     else:
@@ -107,7 +110,9 @@ def _for_each_pairs(source: Value, evaluator: Evaluator, *, has_numbers: bool) -
         return [(NOT_KNOWN, NOT_KNOWN)]
     if known_pairs is None or _is_too_many(len(known_pairs), evaluator):
         return [(NOT_KNOWN, index(source, NOT_KNOWN))]
-    return [(key if has_numbers or not is_known(key) else _as_key(key), item) for key, item in known_pairs]
+    if has_numbers:
+        return known_pairs
+    return [(_as_key(key) if is_known(key) else key, item) for key, item in known_pairs]
 
 
 def _as_key(key: Value) -> Value:
@@ -154,11 +159,13 @@ class Instance(Lazy):
 
     def computed(self, name: str) -> Value:
         """Return the unknown value of an attribute that the provider sets, linked to this instance."""
-        text = f"${{{self.id}.{name if name.isidentifier() else 'id'}}}"
-        return Value(Unknown(text, derivation=Derivation(name, (self.value,))), None, (self.id,))
+        attribute = name if name.isidentifier() else "id"
+        placeholder = "${" + f"{self.id}.{attribute}" + "}"
+        return Value(Unknown(placeholder, derivation=Derivation(name, (self.value,))), links=(self.id,))
 
     def get(self, name: str) -> Value:
         """Return an attribute as other expressions see it, linked to this instance. It is unknown if it is not set."""
+        # These three data sources compute their result from their arguments.
         if (self.type, name) == ("template_file", "rendered"):
             variables = self.body.get("vars")
             return self.scope.rendered(self.body.get("template"), Value({}) if variables.data is None else variables)
@@ -172,9 +179,12 @@ class Instance(Lazy):
             return self.computed(name)
         # A component's name links to that component alone, not to the resources that the name was built from.
         is_own_name = self.type in KINDS and name in PHYSICAL_NAMES
-        links = (self.id,) if is_own_name else tuple(dict.fromkeys((self.id, *value.links)))
-        data = self.computed(name).data if is_own_name and value.is_unknown and not value.is_filled else value.data
-        return Value(data, value.origin, links, value.encodes)
+        if not is_own_name:
+            links = tuple(dict.fromkeys((self.id, *value.links)))
+            return Value(value.data, value.origin, links, value.encodes)
+        is_wholly_unknown = value.is_unknown and not value.is_filled
+        data = self.computed(name).data if is_wholly_unknown else value.data
+        return Value(data, value.origin, (self.id,), value.encodes)
 
     def entries(self) -> dict[str, Value]:
         """Return the `id`, `arn` and `name` of the instance, as a map that may have more keys."""
@@ -230,6 +240,7 @@ class Body:
         if not blocks:
             return self._extra_attributes.get(name, NOT_KNOWN if self.is_open else NULL)
         items = [item for block in blocks for item in self._block_values(block)]
+        # Only `dynamic` blocks with an unknown `for_each` remain, so the list may even be empty.
         if items and all(item.is_unknown for item in items):
             return unknown_from(*items).at(blocks[0].origin).derived("", candidates=items)
         return Value(items, blocks[0].origin) if items else NULL

@@ -32,16 +32,16 @@ _PLURAL = frozenset(
         "path", "topology_spread_constraint", "node_selector_term", "limit", "metric",
     }
 )  # fmt: skip
-_LISTS = _PLURAL | {
+_REPEATED_BLOCKS = _PLURAL | {
     "env", "env_from", "tls", "items", "sources", "match_expressions", "match_fields", "host_aliases", "policy",
     _REQUIRED, "preferred_during_scheduling_ignored_during_execution",
 }  # fmt: skip
 """Blocks that are lists in Kubernetes, some under their plural. Any other block is one mapping."""
-_SINGLE = frozenset(
+_SINGLE_UNDER_PARENT = frozenset(
     {("service", "port"), ("node_affinity", _REQUIRED), *((of, "metric") for of in ("pods", "external", "object"))}
 )
 """Pairs of a parent and a block that is a single mapping there, although it is a list elsewhere."""
-_SPELLED = {
+_IRREGULAR_SPELLINGS = {
     "cluster_ip": "clusterIP", "timezone": "timeZone", "policy": "policies",
     "target_cpu_utilization_percentage": "targetCPUUtilizationPercentage",
 }  # fmt: skip
@@ -75,11 +75,8 @@ def objects_of(type: str, body: Part, ignored: Collection[str]) -> list[Part]:
     if (kind := _kind_of(type)) is None:
         return documents_in(body[MANIFEST_ATTRIBUTES[type]])
     version, _, kind = kind.rpartition("/")
-    return [
-        placed(
-            {"apiVersion": version, "kind": kind, **dict(_block_as_kubernetes(body, "", ignored).items())}, body.origin
-        )
-    ]
+    fields = dict(_block_as_kubernetes(body, name="", ignored=ignored).items())
+    return [placed({"apiVersion": version, "kind": kind, **fields}, body.origin)]
 
 
 def documents_in(part: Part) -> list[Part]:
@@ -108,16 +105,16 @@ def _block_as_kubernetes(block: Part, name: str, ignored: Collection[str]) -> Pa
     """
     entries = {}
     for key, part in block.items():
-        camel_case = _SPELLED.get(key) or _NEXT_WORD.sub(lambda match: match[1].upper(), key)
+        camel_case = _IRREGULAR_SPELLINGS.get(key) or _NEXT_WORD.sub(lambda match: match[1].upper(), key)
         plural = f"{camel_case}s" if key in _PLURAL else camel_case
         # Nested blocks are lists of mappings. Anything else is a plain attribute.
         if not any(item.is_mapping for item in part.each()):
-            entries[camel_case] = (
-                part.with_value(UNKNOWN) if key in ignored and not part.is_mapping else without_links(part)
-            )
-            if entries[camel_case].is_unknown:  # it may be a dynamic block
-                entries[plural] = entries[camel_case]
-        elif key in _LISTS and (name, key) not in _SINGLE:
+            is_changed_outside_terraform = key in ignored and not part.is_mapping
+            value = part.with_value(UNKNOWN) if is_changed_outside_terraform else without_links(part)
+            entries[camel_case] = value
+            if value.is_unknown:  # it may be a dynamic block
+                entries[plural] = value
+        elif key in _REPEATED_BLOCKS and (name, key) not in _SINGLE_UNDER_PARENT:
             entries[plural] = placed([_block_as_kubernetes(item, key, ignored) for item in part.each()], part.origin)
         else:
             entries[camel_case] = _block_as_kubernetes(part[0], key, ignored)

@@ -99,6 +99,7 @@ class Modules:
         """Return the body of a file, and what is wrong with it, or an empty string."""
         try:
             file = self.repository.open(path)
+            # Nobody edits a downloaded module, so its values get no origins and are reported at the call.
             if is_installed(path) and len(file.text) <= MAX_CHARACTERS and not path.endswith(".json"):
                 return file.read_with(_parse_without_origins)
             return self.parsed(file)
@@ -112,14 +113,18 @@ class Modules:
 
 
 def terraform_rejects(repository: Repository, path: str) -> bool:
-    """Return whether Terraform also rejects a faulty file: the fault is its syntax, not its size or encoding."""
+    """Return whether a file that archlint failed to parse must have a syntax error that stops Terraform too."""
     file = repository.file(path)
-    return file is not None and len(file.text) <= MAX_CHARACTERS and not is_installed(path)
+    if file is None or len(file.text) > MAX_CHARACTERS:
+        return False  # it was never parsed, because it is unreadable or too large
+    is_downloaded_module = is_installed(path)  # below `.terraform/modules`, where `terraform init` put it
+    return not is_downloaded_module
 
 
 def _is_override(path: str) -> bool:
     """Return whether a file is named `override` or `*_override`."""
-    return f"_{posixpath.basename(path).partition('.')[0]}".endswith("_override")
+    stem, _, _ = posixpath.basename(path).partition(".")
+    return stem == "override" or stem.endswith("_override")
 
 
 def _parse_without_origins(file: SourceFile) -> tuple[Block, str]:

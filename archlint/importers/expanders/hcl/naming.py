@@ -71,18 +71,24 @@ def _candidates(resource: NameSources, has_several_roots: bool) -> list[str]:
     folders = ["-".join(words) for words in read_path(resource.root).rest]
     label = [] if _MEANINGLESS.issuperset(words_of(resource.label)) else [resource.label]
     label_and_keys = [*label, *resource.keys]
-    physical = _GAP.sub("", resource.physical)
-    places = [name for name in (*folders, *resource.modules) if is_meaningful(name)]
-    is_alone = not has_several_roots and not resource.modules
+    cloud_name = _GAP.sub("", resource.physical)
+    qualifiers = [name for name in (*folders, *resource.modules) if is_meaningful(name)]
+    is_in_only_root = not has_several_roots and not resource.modules
+
+    # Each candidate is a list of parts. Prefer the label, unless a third-party module chose it, then the cloud name.
     names = []
-    if label and not resource.is_installed and (is_alone or is_meaningful(resource.label)):
+    if label and not resource.is_installed and (is_in_only_root or is_meaningful(resource.label)):
         names.append(label_and_keys)
-    if is_meaningful(physical):
-        names.append([physical])
-    names += [[*places[-depth:], *label_and_keys] for depth in range(1, len(places) + 1)]
+    if is_meaningful(cloud_name):
+        names.append([cloud_name])
+
+    # Next, qualify the label with more and more enclosing modules and folders: `orders-db`, `shop-orders-db`.
+    names += [[*qualifiers[-depth:], *label_and_keys] for depth in range(1, len(qualifiers) + 1)]
+
+    # As a last resort, allow generic words too, up to the full path.
     names += [
         [*resource.modules[-1:], *label_and_keys],
-        [physical],
+        [cloud_name],
         [*resource.modules, *label_and_keys],
         [*resource.root.split("/"), *resource.modules, *label_and_keys],
     ]

@@ -54,7 +54,11 @@ def count_matters(type: str) -> bool:
 
 
 def provenance_of_arguments(type: str, arguments: Mapping[str, Value], origin: Origin) -> Provenance:
-    """Return the inputs of the unknown safeguards among the arguments of a resource or module."""
+    """Return the inputs of the unknown safeguards among the arguments of a resource or module.
+
+    A safeguard is a setting such as a replica count. If its value is unknown, the fingerprints of its inputs still show
+    whether an edit may have changed it. The result is keyed by each safeguard's path.
+    """
     seen: set[tuple[int, Keys]] = set()
 
     def traces(value: Value, keys: Keys, conditions: tuple[Value, ...]) -> Iterator[tuple[Keys, Iterable[Feed]]]:
@@ -91,13 +95,17 @@ def feeds_of(values: Iterable[Value], origin: Origin, path: Lookup = ()) -> Iter
 
 
 def trace(values: Iterable[Value], origin: Origin, path: Lookup = ()) -> Iterator[TracedValue]:
-    """Yield the values and their inputs, depth first. Of a map, only the entries that may be looked up count."""
+    """Yield the values and their inputs, depth first. Of a map, only the entries that may be looked up count.
+
+    `path` has the keys still to be looked up, such as ("a", "b") for `value.a.b`.
+    """
     waiting = [(value, path, origin) for value in values][::-1]
     paths_seen: dict[Value, set[Lookup]] = {}
     while waiting:
         value, path, origin = waiting.pop()
         seen = paths_seen.setdefault(value, set())
-        path = path if len(seen) < _MAX_PATHS else ()
+        if len(seen) >= _MAX_PATHS:
+            path = ()  # bound the work by taking the whole value instead of yet another entry
         if path not in seen:
             seen.add(path)
             origin = value.origin or origin
@@ -115,8 +123,10 @@ def _content_and_inputs(value: Value, path: Lookup) -> tuple[str, list[tuple[Val
     if isinstance(data, Unknown):
         if data.derivation:
             return data.derivation.operation, _inputs_of(data.derivation, path)
+        # Nothing shows how it was computed, so its source code stands in for it.
         return code_at(value.origin) if value.origin else GAP, []
     if isinstance(data, Instance) and data.block.type == "data":
+        # A data source is identified by its type and its search arguments.
         return data.type, [(data.body.get(name), ()) for name in data.body.names()]
     if isinstance(data, Lazy):
         return "", []
@@ -132,7 +142,9 @@ def _inputs_of(derivation: Derivation, path: Lookup) -> list[tuple[Value, Lookup
     inputs = [(operand, operand_path) for operand in derivation.operands]
     if key := derivation.key:
         inputs.append((key, ()))
-        path = (None if key.is_unknown else str(as_plain_data(key)), *path)
+        # The value is `candidate[key]`, so this key is looked up first. None may be any key.
+        first_key = None if key.is_unknown else str(as_plain_data(key))
+        path = (first_key, *path)
     return inputs + [(candidate, path) for candidate in derivation.candidates]
 
 

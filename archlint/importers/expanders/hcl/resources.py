@@ -28,7 +28,7 @@ from archlint.records import dataclass
 
 _CLOUDS = ("aws_", "google_", "azurerm_", "some_")
 _POLICY = "aws_iam_policy_document"
-_DESCRIBING = (_POLICY, "aws_ami", "google_compute_image")
+_POLICY_AND_IMAGE_SOURCES = (_POLICY, "aws_ami", "google_compute_image")
 """Data sources that say something about the managed resources."""
 _LOOKED_UP = frozenset(
     {*KINDS, "aws_lb_target_group", "aws_iam_role", "aws_ecs_cluster", "aws_ssm_parameter", "aws_secretsmanager_secret"}
@@ -86,13 +86,14 @@ class EvaluatedResource:
     @property
     def label(self) -> str:
         """Return the label of the resource's block."""
-        return self.steps[-1][0]
+        label, _ = self.steps[-1]  # the earlier steps are module calls
+        return label
 
 
 def is_needed(instance: Instance) -> bool:
     """Return whether an importer of clouds or of Kubernetes reads this type of resource or data source."""
     if instance.block.type == "data":
-        return instance.type in (*_DESCRIBING, TASK_DEFINITION) or canonical(instance.type) in _LOOKED_UP
+        return instance.type in (*_POLICY_AND_IMAGE_SOURCES, TASK_DEFINITION) or canonical(instance.type) in _LOOKED_UP
     return instance.type.startswith(_CLOUDS) or instance.type.endswith("kafka_topic") or is_for_cluster(instance.type)
 
 
@@ -106,9 +107,10 @@ def evaluated(
     try:
         counted_at = place_of_count(instance)
         for name in instance.body.names():
+            # Tags are only evaluated for the resource types that become components.
             if name not in _META_ARGUMENTS and (name != "tags" or instance.type in KINDS):
                 entries[name] = instance.body.get(name)
-                budget.spend(entries[name].size >> 1)
+                budget.spend(entries[name].size // 2)
         body = Value(OpenMap(entries) if instance.body.is_open else entries)
     except LimitError as error:
         budget.exceeded[str(error)] = None
@@ -191,16 +193,22 @@ def _add_defaults(body: Part, instance: Instance) -> None:
     ignored = _ignored_paths(instance)
     for default in DEFAULTS.get(instance.type, ()):
         *blocks, name = default.path.split(".")
-        part = body
-        for block in blocks:
-            if part.is_mapping and not part[block]:
-                part.value.put(block, part.with_value(Fields()))
-            part = part[block][0] if part[block].is_list else part[block]
+        part = _nested_block(body, blocks)
         if part.is_mapping and not part[name] and not any(body[other] for other in default.unless):
             part.value.put(name, part.with_value(default.value))
         # A value that starts at 0 and that something other than Terraform changes is unknown.
         if name in ignored and part[name].value == 0:
             part.value.put(name, part[name].with_value(UNKNOWN))
+
+
+def _nested_block(body: Part, block_types: list[str]) -> Part:
+    """Return the block at this path, adding empty blocks where they are missing. Of repeated blocks, take the first."""
+    part = body
+    for block in block_types:
+        if part.is_mapping and not part[block]:
+            part.value.put(block, part.with_value(Fields()))
+        part = part[block][0] if part[block].is_list else part[block]
+    return part
 
 
 def _ignored_paths(instance: Instance) -> tuple[str, ...]:
@@ -221,16 +229,17 @@ def _becomes_resource(instance: EvaluatedResource) -> bool:
     is_public = instance.type == "aws_ssm_parameter" and (instance.body["name"].text() or "").startswith(
         "/aws/service/"
     )
-    return not instance.is_data or instance.type in _DESCRIBING or is_public
+    return not instance.is_data or instance.type in _POLICY_AND_IMAGE_SOURCES or is_public
 
 
 def add_resources(instances: Sequence[EvaluatedResource], cloud: Cloud) -> None:
     """Add the instances to the cloud as named resources, and point each data source to the one it looks up."""
     managed = [instance for instance in instances if _becomes_resource(instance)]
-    groups = list(_group_instances(managed))
-    resources = [(group, _add_resource(group, cloud)) for group in groups]
+    resources = [(group, _add_resource(group, cloud)) for group in _group_instances(managed)]
+
     components = [(group, resource) for group, resource in resources if resource.type in _COMPONENT_TYPES]
-    for (_, resource), name in zip(components, names_of([_name_sources(*pair) for pair in components]), strict=True):
+    unique_names = names_of([_name_sources(group, resource) for group, resource in components])
+    for (_, resource), name in zip(components, unique_names, strict=True):
         resource.label = name
     for instance in instances:
         if instance.is_data and instance.type == TASK_DEFINITION:
@@ -295,6 +304,7 @@ def _physical_name(body: cloud_values.Value) -> str | None:
 def _name_sources(group: Sequence[EvaluatedResource], resource: Resource) -> NameSources:
     """Return the label, keys, physical name and modules from which a resource's name is chosen."""
     first = group[0]
+    # Keys and cloud names belong to one instance, so a group of several uses neither.
     keys = [str(key) for _, key in first.steps if key] if len(group) == 1 else []
     texts = [resource.get(name).template() for name in (*PHYSICAL_NAMES, "name_prefix", "identifier_prefix")]
     texts.append(resource.get("tags").get("Name").template())
@@ -310,7 +320,12 @@ def _group_instances(instances: Iterable[EvaluatedResource]) -> Iterator[list[Ev
         key: object = instance.id
         # Machines of one block that differ only in a number or a zone replace each other, so they are one component.
         if (kind := KINDS.get(instance.type)) is not None and kind.are_alike:
-            path = tuple((label, _NUMBERED.sub("", str(step_key))) for label, step_key in instance.steps)
-            key = instance.root, instance.type, path, tuple(instance.body[name].text() for name in ALIKE_BY)
+            unnumbered_address = tuple((label, _NUMBERED.sub("", str(step_key))) for label, step_key in instance.steps)
+            key = (
+                instance.root,
+                instance.type,
+                unnumbered_address,
+                tuple(instance.body[name].text() for name in ALIKE_BY),
+            )
         groups.setdefault(key, []).append(instance)
     yield from groups.values()

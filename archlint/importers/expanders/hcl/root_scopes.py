@@ -60,9 +60,11 @@ class RootScopes:
         self.sources = ModuleSources(modules)
         self.variable_files = VariableFiles(modules, survey.owners, budget)
         var_files = self.repository.given(self.repository.inventory.choice.var_files)
-        if survey.owners.names:
-            for file in var_files:
-                if file.name.endswith((".tfvars", ".tfvars.json")) and (fault := modules.parsed(file)[1]):
+        has_terraform = bool(survey.owners.names)
+        for file in var_files:
+            if has_terraform and file.name.endswith((".tfvars", ".tfvars.json")):
+                _, fault = modules.parsed(file)
+                if fault:
                     raise SourceError(file.name, fault)
         self._var_files = var_files
         self._var_file_values = layered(map(self.variable_files.values_in, var_files)) if var_files else None
@@ -109,13 +111,14 @@ class RootScopes:
         module = self.modules.module(folder)
         paths = self.variable_files.automatic(folder)
         # Choosing opens other environments' files too, which must not count as production's inputs.
-        with self.repository.opening_inputs(False):
+        with self.repository.opening_inputs(are_inputs=False):
             if self._var_files:
                 paths += self.variable_files.below_given(self._var_files, folder, module)
             else:
                 paths += self.variable_files.chosen(folder, module)
         values = self.variable_files.values(paths)
         self.variable_files.report_faults(paths)
+        # Atmos stacks aren't read, so without `--var-file` any variable may have a value from there.
         if self._var_file_values is None:
             for path in self.survey.stacks:
                 self.repository.skip(
@@ -141,28 +144,44 @@ class RootScopes:
         if module is None:
             return None
         # Terragrunt copies the files of the unit next to those of the module.
-        parts = [module] if module.folder == folder else [module, self.modules.module(folder)]
-        bodies = [*(body for part in parts for body in part.bodies), *configuration.generated()]
-        combined = Module(module.folder, bodies, [fault for part in parts for fault in part.faults])
-        automatic = [
-            path for part in parts if part.folder is not None for path in self.variable_files.automatic(part.folder)
+        source_modules = [module] if module.folder == folder else [module, self.modules.module(folder)]
+        bodies = [*(body for source in source_modules for body in source.bodies), *configuration.generated()]
+        combined = Module(module.folder, bodies, [fault for source in source_modules for fault in source.faults])
+        automatic_var_files = [
+            path
+            for source in source_modules
+            if source.folder is not None
+            for path in self.variable_files.automatic(source.folder)
         ]
-        values = layered([configuration.inputs, self.variable_files.values(automatic), *configuration.variable_files()])
+        values = layered(
+            [configuration.inputs, self.variable_files.values(automatic_var_files), *configuration.variable_files()]
+        )
         return self._new_scope(folder, combined, values, environment, [configuration.path_of_file])
 
     def _new_scope(
         self, folder: str, module: Module, values: dict[str, Value], environment: Environment, paths: list[str]
     ) -> Scope | None:
-        """Return a root scope for a module with these variables, or None if none of `paths` can be read.
-
-        Variables that pipelines set are unknown, unless they have a value here. `--var-file` wins over all.
-        """
+        """Return a root scope for a module with these variables, or None if none of `paths` can be read."""
         file = next(filter(None, map(self.repository.file, paths)), None)
         if file is None:
             self.repository.skip(
                 Gap(paths[0] if paths else folder, self.survey.form_of(folder), "none of its files can be read")
             )
             return None
+        inputs = self._root_inputs(folder, module, values)
+        search_folders = (folder,) if module.folder is None else (module.folder, folder)
+
+        # A Terragrunt unit is located at its `source` if its own file sets that, and anything else at the file's start.
+        source = self.configuration(folder).source.origin if folder in self.survey.units else None
+        origin = source if source is not None and source.file is file else Origin(file, 0, 0)
+        scope = Scope(self._deployment(search_folders, environment), module, inputs, origin)
+        calls_module_in_other_folder = module.folder not in (None, folder)
+        if calls_module_in_other_folder:
+            scope.call_origins = _call_of_unit(file)
+        return scope
+
+    def _root_inputs(self, folder: str, module: Module, values: dict[str, Value]) -> ModuleInputs:
+        """Return a root's inputs: unknown for what pipelines set, overridden by `values` and then by `--var-file`."""
         set_by_pipelines = {
             name: NOT_KNOWN.derived("var", Value(name))
             for name in self.survey.passed
@@ -170,16 +189,8 @@ class RootScopes:
         }
         values = layered([set_by_pipelines, values, self._var_file_values or {}])
         sources = self.configuration(folder).written_inputs if folder in self.survey.units else ()
-        inputs = ModuleInputs(
-            {name: partial(values.__getitem__, name) for name in values}, isinstance(values, OpenMap), sources
-        )
-        folders = (folder,) if module.folder is None else (module.folder, folder)
-        source = self.configuration(folder).source.origin if folder in self.survey.units else None
-        origin = source if source is not None and source.file is file else Origin(file, 0, 0)
-        scope = Scope(self._deployment(folders, environment), module, inputs, origin)
-        if module.folder not in (None, folder):
-            scope.call_origins = _call_of_unit(file)
-        return scope
+        getters = {name: partial(values.__getitem__, name) for name in values}
+        return ModuleInputs(getters, is_open=isinstance(values, OpenMap), sources=sources)
 
     def _deployment(self, folders: tuple[str, ...], environment: Environment) -> Deployment:
         """Return the context that all modules of one root share."""
@@ -203,7 +214,13 @@ def _call_of_unit(file: SourceFile) -> tuple[Origin, ...]:
 
     The origin is the most relevant key, such as `inputs`. The other keys of the call are its aliases.
     """
-    keys = [(key[1] or key[2], key.end()) for key in _KEY_OF_CALL.finditer(file.text)]
-    keys.sort(key=lambda key: _KEYS_OF_CALL.index(key[0]))
-    places = [Origin(file, end - len(name), end) for name, end in keys]
-    return (places[0].also_at(*places[1:]),) if places else ()
+    origins_by_key: dict[str, list[Origin]] = {key: [] for key in _KEYS_OF_CALL}  # most relevant first
+    for match in _KEY_OF_CALL.finditer(file.text):
+        top_level_key, nested_key = match.groups()
+        key = top_level_key or nested_key
+        origins_by_key[key].append(Origin(file, match.end() - len(key), match.end()))
+    ranked = [origin for origins in origins_by_key.values() for origin in origins]
+    if not ranked:
+        return ()
+    best, *aliases = ranked
+    return (best.also_at(*aliases),)

@@ -33,13 +33,16 @@ class TerraformRoots:
         folders = dict.fromkeys(map(posixpath.dirname, repository.named(*MODULE_FILES)))
         self._folders = list(filter(self._is_module, folders))
         self._units = {posixpath.dirname(path): path for path in repository.named(*UNIT_FILES)}
-        spelling = spelling_in(repository, repository.named("*.hcl", *MODULE_FILES)) if self._units else None
+        environment_spelling = (
+            spelling_in(repository, repository.named("*.hcl", *MODULE_FILES)) if self._units else None
+        )
         owners = VariableFileOwners.among(repository, {*self._folders, *self._units})
-        survey = TerraformSurvey(self._units, owners, tuple(repository.named("atmos.yaml")), spelling)
+        # Choosing the roots already evaluates HCL, so start with a partial survey and complete it afterwards.
+        survey = TerraformSurvey(self._units, owners, tuple(repository.named("atmos.yaml")), environment_spelling)
         self._scopes = RootScopes(self.modules, survey, self.budget)
         wanted = tuple(self._wanted_folders())
-        has_pipelines = wanted and not repository.inventory.choice.var_files
-        pipeline_variables = tuple(sorted(repository.pipelines.terraform_variables)) if has_pipelines else ()
+        uses_pipeline_variables = wanted and not repository.inventory.choice.var_files
+        pipeline_variables = tuple(sorted(repository.pipelines.terraform_variables)) if uses_pipeline_variables else ()
         self.survey = replace(survey, wanted=wanted, states=tuple(self._state_keys(wanted)), passed=pipeline_variables)
 
     def _wanted_folders(self) -> list[str]:
@@ -49,29 +52,7 @@ class TerraformRoots:
         and other environments.
         """
         units = self._applied_units()
-        called = {
-            self._scopes.sources.folder(unit, self._scopes.configuration(unit).source)
-            for unit in units
-            if self._is_real(unit)
-        }
-        called.update(
-            callee
-            for folder in self._folders
-            if self._is_real(folder)
-            for callee in self._scopes.callees(folder)
-            if callee and not self._is_test_or_copy_of(folder, callee)
-        )
-        called |= {self.repository.real(folder) for folder in called if folder}
-        uncalled_folders = [folder for folder in self._folders if folder not in called and folder not in units]
-        applied = {*units, *filter(self._seems_applied, uncalled_folders)}
-        callees = set(filter(None, called))
-        uncalled = (
-            UncalledModule(folder, "Terraform module", callees, applied)
-            for folder in uncalled_folders
-            if folder not in applied
-        )
-        candidates = applied.union(module.path for module in self.repository.keep(uncalled))
-        roots = [folder for folder in uncalled_folders if folder in candidates]
+        roots = self._root_modules(units)
         units = [unit for unit in units if not self._scopes.configuration(unit).is_skipped]
         evidence = Evidence(self._contents, variables=self._plain_words)
         roots = self.repository.select(roots, ROOT, evidence)
@@ -82,15 +63,42 @@ class TerraformRoots:
         roots = [root.path for root in self.repository.keep(restricted)]
         return [*roots, *self.repository.select(units, UNIT, evidence)]
 
+    def _root_modules(self, units: list[str]) -> list[str]:
+        """Return the modules that nothing calls, without those that selection takes for unused libraries."""
+        called = self._called_folders(units)
+        uncalled = [folder for folder in self._folders if folder not in called and folder not in units]
+        applied = {*units, *filter(self._seems_applied, uncalled)}
+        callees = {folder for folder in called if folder}
+        doubtful = (
+            UncalledModule(folder, "Terraform module", callees, applied) for folder in uncalled if folder not in applied
+        )
+        accepted = applied.union(module.path for module in self.repository.keep(doubtful))
+        return [folder for folder in uncalled if folder in accepted]
+
+    def _called_folders(self, units: list[str]) -> set[str | None]:
+        """Return the folders that units and modules call, ignoring calls from tests. None is a remote module."""
+        called: set[str | None] = set()
+        for unit in filter(self._is_deployable, units):
+            called.add(self._scopes.sources.folder(unit, self._scopes.configuration(unit).source))
+        for caller in filter(self._is_deployable, self._folders):
+            for callee in self._scopes.callees(caller):
+                if callee and not self._is_test_or_copy_of(caller, callee):
+                    called.add(callee)
+        symlink_targets = {self.repository.real(folder) for folder in called if folder}
+        return called | symlink_targets
+
     def _is_module(self, folder: str) -> bool:
-        """Return whether a folder has more than variables and providers, which other modules may only link to."""
+        """Return whether a folder has blocks other than variables and providers, or has a file that can't be parsed."""
         module = self.modules.module(folder)
         return bool(module.faults) or any(key[0] not in ("variable", "provider") for key in module.blocks)
 
     def _contents(self, folder: str) -> set[str]:
         """Return what a folder deploys, to compare it with others: a unit's module source, else its addresses."""
         if folder in self._units and (source := self._scopes.configuration(folder).source).data is not None:
-            return {self._scopes.sources.folder(folder, source) or str(as_plain_data(source)).partition("?")[0]}
+            if local_folder := self._scopes.sources.folder(folder, source):
+                return {local_folder}
+            address_without_ref, _, _ = str(as_plain_data(source)).partition("?")
+            return {address_without_ref}
         return self.modules.module(folder).addresses
 
     def _plain_words(self, folder: str) -> dict[str, str]:
@@ -101,22 +109,23 @@ class TerraformRoots:
         in_module = plain_words_in(self.repository, self.modules.paths_in(folder))
         return in_module | plain_words_in(self.repository, automatic)
 
-    def _is_real(self, folder: str) -> bool:
+    def _is_deployable(self, folder: str) -> bool:
         """Return whether a folder is meant to be deployed, and not for examples, tests or the like."""
         # A module that only an example calls may still be the root of its repository.
         return self.repository.purpose_of(folder) is None
 
     def _is_test_or_copy_of(self, caller: str, callee: str) -> bool:
         """Return whether the caller only tests or copies a production root, as `infra-dev` does next to `infra`."""
-        label = read_path(self.repository.name_of(caller)).label
-        if label is None or self.repository.is_wanted(caller):
+        environment = read_path(self.repository.name_of(caller)).label
+        if environment is None or self.repository.is_wanted(caller):
             return False
         is_copy = bool(self.repository.stage_of(caller)) and caller.startswith(callee)
-        return is_copy or (label.kind == "test" and self._seems_applied(callee))
+        return is_copy or (environment.kind == "test" and self._seems_applied(callee))
 
     def _seems_applied(self, folder: str) -> bool:
         """Return whether a module has a sign of being a root: a backend, a provider, or automatic variable files."""
         module = self.modules.module(folder)
+        # Under a folder such as `modules`, a provider block is no sign of a root.
         has_provider = _LIBRARIES.isdisjoint(folder.split("/")) and module.of("provider")
         return bool(module.backends or has_provider or self._scopes.variable_files.automatic(folder))
 

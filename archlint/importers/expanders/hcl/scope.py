@@ -118,9 +118,9 @@ class Scope(ModuleEvaluator):
             case "local":
                 return Value(Namespace(self._local))
             case "module":
-                return Value(Namespace(partial(self._block, "module")))
+                return Value(Namespace(partial(self._evaluate_block, "module")))
             case "data":
-                return Value(Namespace(lambda type: Value(Namespace(partial(self._block, "data", type)))))
+                return Value(Namespace(lambda type: Value(Namespace(partial(self._evaluate_block, "data", type)))))
             case "terraform" | "tofu":
                 return Value(Namespace(lambda _: self.deployment.environment.workspace))
             case "path":
@@ -128,15 +128,18 @@ class Scope(ModuleEvaluator):
                 return from_plain_data({"module": module_path, "root": ".", "cwd": absolute(self.folders[0])})
             case "ephemeral" | "self":
                 return NOT_KNOWN
-        return Value(Namespace(partial(self._block, "resource", name)))
+        return Value(Namespace(partial(self._evaluate_block, "resource", name)))
 
     def members(self) -> Iterator[Instance | ModuleCall]:
-        """Yield the resources, data sources and module calls of this module itself."""
+        """Yield the resources, data sources and module calls of this module itself.
+
+        Evaluating a block records its instances or calls, which are then read back.
+        """
         for block in self.module.of("resource", "data", labels=2):
-            self._block(block.type, *block.labels)
+            self._evaluate_block(block.type, *block.labels)
             yield from self._instances.get((block.type, *block.labels), ())
         for block in self.module.of("module"):
-            self._block(block.type, *block.labels)
+            self._evaluate_block(block.type, *block.labels)
             yield from self._children.get((block.type, *block.labels), ())
 
     def instances(self) -> Iterator[Instance]:
@@ -168,7 +171,8 @@ class Scope(ModuleEvaluator):
             self._variables[name] = NOT_KNOWN  # ends the recursion if it refers to itself
             block = self.module.variables.get(name, Block())
             value = self._input_or_default(name, block)
-            if not self.calls:
+            is_root_module = not self.calls
+            if is_root_module:
                 value = self._resolve_token(name, value)
             if "type" in block.attributes:
                 value = self._converted(block.attributes["type"], value)
@@ -176,7 +180,10 @@ class Scope(ModuleEvaluator):
         return self._variables[name]
 
     def _resolve_token(self, name: str, value: Value) -> Value:
-        """Return a root variable's value. A pipeline token is unknown, unless the variable selects the environment."""
+        """Return a root variable's value. A pipeline token is unknown, unless the variable selects the environment.
+
+        A token is a placeholder such as `__env__` that a pipeline replaces before Terraform runs.
+        """
         text = with_tokens_as_text(value).text
         if text is None or not is_set_by_pipeline(text):
             return value
@@ -194,14 +201,22 @@ class Scope(ModuleEvaluator):
             value = self.inputs.values[name]()
             rejects_null = "nullable" in block.attributes and self.once(block.attributes["nullable"]).data is False
             return self.once(default) if value.data is None and rejects_null and default else value
-        is_environment = not self.calls and self.module.folder is not None and names_environment(name)
-        if default is None and is_environment:
+
+        is_root_module = not self.calls and not self.is_stand_in
+        selects_environment = is_root_module and names_environment(name)
+        if default is None and selects_environment:
             return self.deployment.environment.name
-        if self.inputs.is_open or default is None:
+        if self.inputs.is_open:  # unread inputs may set it
+            return self._unknown_input(name, default).at(block.origin)
+        if default is None:
             # A stand-in module may use a variable without declaring it. If the caller omits it, it is null.
-            is_left_out = self.module.folder is None and not self.inputs.is_open and not block.labels
-            return NULL if is_left_out else self._unknown_input(name, default).at(block.origin)
-        return self.deployment.environment.instead_of(self.once(default)) if is_environment else self.once(default)
+            is_declared = bool(block.labels)
+            if self.is_stand_in and not is_declared:
+                return NULL
+            return self._unknown_input(name, default).at(block.origin)
+        if selects_environment:  # a default such as `dev` isn't what production uses
+            return self.deployment.environment.instead_of(self.once(default))
+        return self.once(default)
 
     def _unknown_input(self, name: str, default: Attribute | None) -> Value:
         """Return an unknown value for a variable, with its possible inputs and its default as candidates."""
@@ -210,13 +225,13 @@ class Scope(ModuleEvaluator):
 
     def _converted(self, type: Attribute, value: Value) -> Value:
         """Return a value converted to a variable's type, or unchanged if it does not fit."""
-        self.budget.spend(value.size >> 1)
+        self.budget.spend(value.size // 2)
         try:
             return converted(type.expression, value, lambda default: self.evaluate(default, NO_NAMES))
         except EvaluationError:
             return value
 
-    def _block(self, *key: str) -> Value:
+    def _evaluate_block(self, *key: str) -> Value:
         """Return the cached value of a resource, data source or module call, as expressions see it."""
         if key not in self._values:
             self._values[key] = NOT_KNOWN  # ends the recursion if it refers to itself
@@ -242,24 +257,29 @@ class Scope(ModuleEvaluator):
             raise LimitError(f"modules are nested more than {MAX_MODULE_DEPTH} levels deep")
         source = self.once(block.attributes["source"]) if "source" in block.attributes else NOT_KNOWN
         origin = block.origin or self.origin
-        # A stand-in module has no folder, and only calls other stand-ins.
-        if self.module.folder is None:
-            read_module = (our_modules("known") | our_modules("likely")).get(source.text or "")
-        else:
-            sources = self.deployment.sources
-            calls = [step.label for step in (*self.calls, copy)]
-            version = self.once(block.attributes["version"]) if "version" in block.attributes else NULL
-            read_module = sources.installed(
-                self.folders[-1], calls, source, version, self.repository.path_of(origin.file)
-            )
-            read_module = read_module or sources.module(self.module.folder, source)
+
+        read_module = self._find_module(block, copy, source, origin)
         body = Body(self, block, copy.names)
         child = None
+        # If the module isn't available, guess what it deploys from its name.
         if (module := read_module or likely_module(source)) is not None:
             inputs = {name: partial(body.get, name) for name in body.names() if name not in MODULE_META_ARGUMENTS}
             child = Scope(self.deployment, module, ModuleInputs(inputs, body.is_open), origin, (*self.calls, copy))
             child.call_origins = tuple(dict.fromkeys((*self.call_origins, origin)))
             child.is_guess = self.is_guess or read_module is None
-        call = ModuleCall(block, (*self.calls, copy), origin, body, source, child, read_module is None)
+        call = ModuleCall(block, (*self.calls, copy), origin, body, source, child, is_missing=read_module is None)
         self._children.setdefault(key, []).append(call)
         return NOT_KNOWN if child is None else child.outputs
+
+    def _find_module(self, block: Block, copy: BlockCopy, source: Value, origin: Origin) -> Module | None:
+        """Return a called module: as `terraform init` installed it, from the repository, or a built-in stand-in."""
+        # A stand-in module has no folder, and only calls other stand-ins.
+        if self.module.folder is None:
+            stand_ins = our_modules("known") | our_modules("likely")
+            return stand_ins.get(source.text or "")
+        sources = self.deployment.sources
+        call_labels = [step.label for step in (*self.calls, copy)]
+        version = self.once(block.attributes["version"]) if "version" in block.attributes else NULL
+        root_folder = self.folders[-1]
+        installed = sources.installed(root_folder, call_labels, source, version, self.repository.path_of(origin.file))
+        return installed or sources.module(self.module.folder, source)

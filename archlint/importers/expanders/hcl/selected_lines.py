@@ -21,9 +21,10 @@ def extent_in_hcl(file: SourceFile, lookup: Lookup) -> Extent:
         return extent_of_files([file.path])
     unvisited_locals = Module(None, [body]).locals
     if lookup[:1] == ("locals",):
-        entries = list(_selected(_as_object(unvisited_locals), None, lookup[1:] or (None,)))
+        keys_in_locals = lookup[1:] or (None,)  # None matches any key
+        entries = list(_selected(_as_object(unvisited_locals), origin=None, lookup=keys_in_locals))
     else:
-        entries = list(_selected(_as_object(body.attributes), None, lookup))
+        entries = list(_selected(_as_object(body.attributes), origin=None, lookup=lookup))
     # The list grows, so that locals used by other locals are followed too.
     for expression, _ in entries:
         for name in _locals_in(expression):
@@ -43,6 +44,7 @@ def _selected(expression: syntax.Expression, origin: Origin | None, lookup: Look
         yield expression, origin
         return
     for key, value, entry_origin in expression.entries:
+        # None is an unknown key and `ONLY_KEYS` stands for all keys, so both match every entry.
         if not isinstance(key, syntax.Literal) or lookup[0] in (None, ONLY_KEYS, key.data):
             yield from _selected(value, entry_origin or origin, lookup[1:])
 

@@ -18,9 +18,13 @@ def wanted_members(root: Scope) -> list[Instance | ModuleCall]:
     """Return the resources and calls of the wanted environment, and all data sources, at any depth."""
     members = dict(_members(root, None))
     selected = set(root.repository.keep(member for member, source in members.items() if source.block.type != "data"))
-    return [
-        source for member, source in members.items() if source.block.type == "data" or selected.issuperset(member.line)
-    ]
+    wanted = []
+    for member, source in members.items():
+        # `line` is the member and all the module calls around it.
+        is_wanted = source.block.type == "data" or selected.issuperset(member.line)
+        if is_wanted:
+            wanted.append(source)
+    return wanted
 
 
 def _members(scope: Scope, parent: Member | None) -> Iterator[tuple[Member, Instance | ModuleCall]]:
@@ -37,17 +41,28 @@ def _members(scope: Scope, parent: Member | None) -> Iterator[tuple[Member, Inst
 def _member(source: Instance | ModuleCall, path: str, parent: Member | None) -> Member:
     """Return the description of a resource or call from which selection decides its environment."""
     if isinstance(source, ModuleCall):
-        sort = with_slashes(source.source.text or "").partition("?")[0]
-        runs = source.child is None and not runs_nothing(words_of_module(source.source))
-        names = list(filter(names_environment, source.block.attributes))
+        type_or_source = with_slashes(source.source.text or "").partition("?")[0]
+        # A module that was read is represented by its own resources. An unread one goes by its name.
+        is_component = source.child is None and not runs_nothing(words_of_module(source.source))
+        environment_arguments = list(filter(names_environment, source.block.attributes))
     else:
-        sort = source.type
-        runs = canonical(source.type) in KINDS
-        names = []
-    inputs = tuple((name, source.body.get(name).text or "") for name in names)
+        type_or_source = source.type
+        is_component = canonical(source.type) in KINDS
+        environment_arguments = []
+    environment_inputs = tuple((name, source.body.get(name).text or "") for name in environment_arguments)
     form = f"Terraform {source.block.type}"
     key = str(source.copy.key)
-    return Member(path, form, source.copy.label, sort, runs, lambda: _tags(source.body), key, inputs, parent)
+    return Member(
+        path,
+        form,
+        source.copy.label,
+        type_or_source,
+        is_component,
+        lambda: _tags(source.body),
+        key,
+        environment_inputs,
+        parent,
+    )
 
 
 def _tags(body: Body) -> Iterator[tuple[str, str]]:

@@ -29,19 +29,20 @@ _FILLER = re.compile(r"terraform|tf|modules?|aws|azure|azurerm|google|gcp|v\d")
 
 @cache
 def our_modules(type: str) -> dict[str, Module]:
-    """Return archlint's built-in stand-ins for modules of one type.
+    """Return archlint's built-in approximations of remote modules, from the `type` blocks of its bundled HCL files.
 
-    Those of the type `known` are by their registry address, those of `likely` by the words of their name.
+    Each label of a block is a key of the result: a registry address for the type `known`, or the last words of a
+    module's name for `likely`. All blocks of a file share its `locals`.
     """
     modules = {}
-    for data in sorted(files("archlint.knowledge.modules").iterdir(), key=lambda data: data.name):
-        text = data.read_text("utf-8") if data.name.endswith(".hcl") else ""
+    for file in sorted(files("archlint.knowledge.modules").iterdir(), key=lambda file: file.name):
+        text = file.read_text("utf-8") if file.name.endswith(".hcl") else ""
         if f'{type} "' not in text:
             continue
         body = parse(text)[0]
-        shared = Block(blocks=list(body.of("locals")))
+        shared_locals = Block(blocks=list(body.of("locals")))
         for block in body.of(type):
-            modules.update(dict.fromkeys(block.labels, Module(None, [shared, block])))
+            modules.update(dict.fromkeys(block.labels, Module(None, [shared_locals, block])))
     return modules
 
 
@@ -73,7 +74,9 @@ class ModuleSources:
             )
         folder = self._installed[root].folder(*call)
         module = self._modules.module(folder) if folder and self._modules.paths_in(folder) else None
-        return None if module and _known_module(source.text or "") and _uses_only_azapi(module) else module
+        if module and _known_module(source.text or "") and _uses_only_azapi(module):
+            return None  # no importer reads AzAPI resources, so archlint's stand-in says more
+        return module
 
     def folder(self, folder: str, source: Value) -> str | None:
         """Return the repository folder that a source names, or None. Of several possible sources, the first wins."""
@@ -89,12 +92,16 @@ class ModuleSources:
         """Return the local folder if the source is this same repository on a git server, else None."""
         package, subfolder = _package_and_subfolder(source)
         is_git = source.startswith(("git", "ssh:", "bitbucket.org/")) or ".git" in source
-        name = words_of(package.rpartition("/")[2])
-        checkout_name = words_of(os.path.basename(self._repository.root))
-        has_name = set(name) <= set(checkout_name) if subfolder else name == checkout_name
+        repository_words = words_of(package.rpartition("/")[2])
+        checkout_words = words_of(os.path.basename(self._repository.root))
+        matches_checkout = (
+            set(repository_words) <= set(checkout_words) if subfolder else repository_words == checkout_words
+        )
         # A checkout may have any name, so a path of several steps that exists here also counts.
-        is_own = is_git and (has_name or "/" in subfolder) and _known_module(source) is None
-        return self._repository.resolve("", subfolder) if is_own else None
+        if not is_git or not (matches_checkout or "/" in subfolder):
+            return None
+        is_public_module = _known_module(source) is not None
+        return None if is_public_module else self._repository.resolve("", subfolder)
 
 
 def is_local_source(source: str) -> bool:
@@ -164,7 +171,8 @@ def _known_module(source: str) -> Module | None:
     """Return archlint's stand-in for the registry or GitHub module of a source, or None."""
     address = registry_address(source)
     known = our_modules("known")
-    return known.get(address) or known.get(f"{address.partition('//')[0]}//*")
+    package, _, _ = address.partition("//")
+    return known.get(address) or known.get(f"{package}//*")  # `//*` stands for any submodule
 
 
 def registry_address(source: str) -> str:
@@ -174,5 +182,6 @@ def registry_address(source: str) -> str:
         package = package.removeprefix(registry)
     if match := _ON_GITHUB.fullmatch(package):
         # `github.com/OWNER/terraform-PROVIDER-NAME` is `OWNER/NAME/PROVIDER` in the registry.
-        package = f"{match[1]}/{match[3]}/{match[2]}"
+        owner, provider, name = match.groups()
+        package = f"{owner}/{name}/{provider}"
     return f"{package}//{subfolder}" if subfolder else package

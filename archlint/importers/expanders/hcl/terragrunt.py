@@ -58,7 +58,7 @@ class TerragruntFile(FileReader):
         self.path_of_file = path
         self._unit = unit
         self._folder = folder
-        self._child = child
+        self._included_by = child
         self._depth = depth
         self.body, self.fault = unit.modules.read(path)
         self._file = Module(None, [self.body])
@@ -101,9 +101,14 @@ class TerragruntFile(FileReader):
     @property
     def written_inputs(self) -> tuple[Value, ...]:
         """Return the `inputs` of the included files and of this one, before they are merged."""
-        unknown = (self._unknown_file(block) for block, parent in self._includes if parent is None)
-        hidden = (file.derived("index", candidates=[file], key=Value("inputs")) for file in unknown if file is not None)
-        return (*hidden, *(file._attribute(file.body, "inputs") for file in (*self.included, self)))
+        inputs = []
+        for block, parent in self._includes:
+            unknown_file = self._unknown_file(block) if parent is None else None
+            if unknown_file is not None:
+                # The include's path is unknown, so record the lookup `unknown_file["inputs"]` for later tracing.
+                inputs.append(unknown_file.derived("index", candidates=[unknown_file], key=Value("inputs")))
+        inputs += [file._attribute(file.body, "inputs") for file in (*self.included, self)]
+        return tuple(inputs)
 
     def _unknown_file(self, include: Block) -> Value | None:
         """Return the unknown content of an included file, or None if its path is known."""
@@ -152,19 +157,28 @@ class TerragruntFile(FileReader):
         if arguments and arguments[0].is_unknown:
             self.budget.has_unknown_path |= name != "get_env"
             return NOT_KNOWN
+        # Without an argument, `find_in_parent_folders` looks for `terragrunt.hcl`.
         argument = as_text(arguments[0]) if arguments else UNIT_FILES[0]
         if name == "get_env":
             return self._get_env(argument, arguments[1:])
-        path = self._find_in_parent_folders(argument) if name == "find_in_parent_folders" else self.path(argument)
-        if path is None or not (name == "find_in_parent_folders" or self.repository.is_file(path)):
-            if len(arguments) > 1:
-                return arguments[1]  # the fallback for a missing file
-            raise EvaluationError
-        if name == "find_in_parent_folders":
-            return Value(absolute(path))
-        if name == "read_tfvars_file":
+        result = self._call_file_function(name, argument)
+        if result is not None:
+            return result
+        if len(arguments) > 1:
+            return arguments[1]  # the fallback for a missing file
+        raise EvaluationError
+
+    def _call_file_function(self, function: str, file_name: str) -> Value | None:
+        """Return the result of a Terragrunt function that finds or reads a file, or None if the file is missing."""
+        if function == "find_in_parent_folders":
+            path = self._find_in_parent_folders(file_name)
+            return None if path is None else Value(absolute(path))
+        path = self.path(file_name)
+        if path is None or not self.repository.is_file(path):
+            return None
+        if function == "read_tfvars_file":
             return encode(Value(self._unit.variable_files.values_of(path)))
-        return self._read_other_file(path, posixpath.dirname(path), None).exposed
+        return self._read_other_file(path, posixpath.dirname(path), child=None).exposed
 
     @property
     def exposed(self) -> Value:
@@ -189,10 +203,10 @@ class TerragruntFile(FileReader):
     def _includes(self) -> list[tuple[Block, TerragruntFile | None]]:
         """Return each `include` block with its file, or with None if that is not found."""
         # Terragrunt includes only one level.
-        blocks = list(self.body.of("include")) if self._child is None else []
+        blocks = list(self.body.of("include")) if self._included_by is None else []
         for index, block in enumerate(blocks):
             if index not in self._parents:
-                self._parents[index] = None
+                self._parents[index] = None  # ends the recursion if the path refers to an include
                 written_path = self._attribute(block, "path")
                 self.budget.has_unknown_path |= written_path.is_unknown
                 path = self.path(written_path.text or "")
@@ -209,15 +223,17 @@ class TerragruntFile(FileReader):
     def _include(self, name: str) -> Value:
         """Return `include.NAME`: the included file with that label, or that attribute of an unnamed one."""
         for block, parent in self._includes:
-            if parent is not None and block.labels in ((name,), ()):
-                return parent.exposed if block.labels else parent._exposed_attribute(name)
             if block.labels == (name,):
-                return self._unknown_file(block) or NOT_KNOWN
+                if parent is None:
+                    return self._unknown_file(block) or NOT_KNOWN
+                return parent.exposed
+            if not block.labels and parent is not None:
+                return parent._exposed_attribute(name)
         return NOT_KNOWN
 
     def _dependency(self, name: str) -> Value:
         """Return the value of `dependency.NAME`, with the outputs of that unit, or an unknown value."""
-        blocks = (self._child or self)._blocks("dependency")
+        blocks = (self._included_by or self)._blocks("dependency")
         for file, block in reversed(blocks):
             if block.labels == (name,) and (path := file._attribute(block, "config_path").text):
                 folder = path_from(self.repository, self._folder, path)
@@ -247,7 +263,7 @@ class TerragruntFile(FileReader):
 
     def _parent_folder(self) -> str:
         """Return the absolute folder of the included file, or the unit's if it includes none."""
-        files = self.included if self._child is None else [self]
+        files = self.included if self._included_by is None else [self]
         return absolute(posixpath.dirname(files[0].path_of_file) if files else self._folder)
 
     def _find_in_parent_folders(self, name: str) -> str | None:
@@ -267,19 +283,20 @@ class TerragruntFile(FileReader):
         # The real variables are never read, and any of them may be set where production is deployed.
         return Value(Unknown(options=tuple(default)))
 
-    def _variable_files(self, arguments: Value, kind: str) -> Iterator[dict[str, Value]]:
+    def _variable_files(self, arguments: Value, list_name: str) -> Iterator[dict[str, Value]]:
         """Yield the values of each variable file in one list of `extra_arguments`, or an open map if it is unknown."""
-        previous = ""
+        previous_argument = ""
         for value in walk_values([arguments]):
             text = as_text(value) if value.is_unknown or value.text else ""
-            is_file = kind != "arguments" or text.startswith("-var-file=") or previous == "-var-file"
-            previous = text
+            # `*_var_files` list only paths. `arguments` has them as `-var-file=PATH` or `-var-file PATH`.
+            is_file = list_name != "arguments" or text.startswith("-var-file=") or previous_argument == "-var-file"
+            previous_argument = text
             if not text or not is_file:
                 continue
             path = None if value.is_unknown else self.path(text.removeprefix("-var-file="))
             if path is not None and self.repository.is_file(path):
                 yield self._unit.variable_files.values_of(path)
-            elif value.is_unknown or kind != "optional_var_files":
+            elif value.is_unknown or list_name != "optional_var_files":
                 yield OpenMap()
 
 

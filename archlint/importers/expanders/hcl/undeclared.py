@@ -34,7 +34,7 @@ def report_undeclared(scope: Scope, *, is_unit: bool = False) -> None:
 
 def _report_faults(module: Module, calls: list[ModuleCall], repository: Repository) -> None:
     """Record the first undeclared name of a module, and the first wrong input of each of its calls."""
-    # Record one gap per folder. If a script generates one of its files, a further undeclared name then isn't new.
+    # A script may generate the missing declarations. With one gap per folder, using one more isn't a new problem.
     if first := next(_undeclared_names(module), None):
         origin, name = first
         reason = f"`{name}` is used in {posixpath.basename(origin.file.name)} but not declared"

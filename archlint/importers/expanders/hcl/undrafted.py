@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from archlint.importers.drafting.resource_kinds import KINDS, canonical, is_worth_a_note
 
-_TYPES = frozenset(
+_UNSUPPORTED_COMPONENT_TYPES = frozenset(
     {
         "kubernetes_replication_controller", "docker_container", "docker_service", "digitalocean_droplet",
         "aws_cloudformation_stack", "aws_spot_fleet_request", "aws_ec2_fleet", "aws_glue_job", "aws_transfer_server",
@@ -16,7 +16,7 @@ _TYPES = frozenset(
 )  # fmt: skip
 
 
-_HOSTS = (
+_HOSTING_PROVIDER_PREFIXES = (
     "aws_", "google_", "azurerm_", "azapi_", "aiven_", "alicloud_", "civo_", "cloudfoundry_", "confluent_",
     "digitalocean_", "exoscale_", "hcloud_", "heroku_", "ibm_", "linode_", "mongodbatlas_", "oci_", "openstack_",
     "ovh_", "render_", "scaleway_", "upcloud_", "vultr_", "yandex_",
@@ -30,4 +30,6 @@ def is_undrafted(type: str) -> bool:
     if type in KINDS:
         return False
     unversioned = type[:-3] if type[-3:-1] == "_v" else type  # without a suffix such as `_v2`
-    return unversioned in _TYPES or (type.startswith(_HOSTS) and is_worth_a_note(unversioned))
+    if unversioned in _UNSUPPORTED_COMPONENT_TYPES:
+        return True
+    return type.startswith(_HOSTING_PROVIDER_PREFIXES) and is_worth_a_note(unversioned)

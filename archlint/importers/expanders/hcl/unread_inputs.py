@@ -78,34 +78,37 @@ def _skip_unknown_files(member: Instance | ModuleCall, files: _UnknownFiles, *, 
     if not files.reader.budget.has_unknown_path:
         return
     copies = member.calls if isinstance(member, ModuleCall) else (*member.scope.calls, member.copy)
-    counts = [copy.unknown_count for copy in copies if copy.unknown_count and is_component]
-    lines = files.extent(counts, (ONLY_KEYS,))
+    # A file may decide how many instances a component has. For that, only its keys matter.
+    counts = [copy.unknown_count for copy in copies if copy.unknown_count] if is_component else []
+    lines = files.extent(counts, lookup=(ONLY_KEYS,))
     for name, argument in member.body.evaluated.items():
         for keys, value in _unknown_parts(argument, (member.block.labels[0], name)):
             is_data = name in word_set("argument with a document") or is_safeguard(keys)
             if is_component or is_safeguard(keys):
                 lines |= files.extent([value], is_data=is_data)
     name = ".".join(member.block.labels)
-    _skip(member, f"'{name}' reads a file whose path is unknown", lines, files.reader.repository)
+    _record_gap(member, f"'{name}' reads a file whose path is unknown", lines, files.reader.repository)
 
 
 def _skip_unknown_sections(instance: Instance) -> None:
     """Record what feeds the unknown sections of a manifest's objects, and the unknown safeguards in its text."""
     manifest = instance.body.get(MANIFEST_ATTRIBUTES[instance.type])
-    is_text = manifest.is_unknown and manifest.encodes is None
+    is_template_text = manifest.is_unknown and manifest.encodes is None
     try:
-        documents = decode_rendered(manifest, manifest.origin or instance.origin) if is_text else [manifest]
+        documents = decode_rendered(manifest, manifest.origin or instance.origin) if is_template_text else [manifest]
     except SourceError:
         return  # no object is known, so the whole resource is reported
     sections = word_set("section of a Kubernetes object")
-    hidden: list[Value] = []
+    unknown_values: list[Value] = []
     for document in documents:
         for keys, value in _unknown_parts(document, (instance.type,)):
             # In a structured manifest, `provenance_of` already traces the unknown safeguards.
-            if keys[-1] in sections or (is_text and is_safeguard(keys)):
-                hidden.append(value)
-    lines = _extent_of_inputs(hidden, instance)
-    _skip(instance, f"a part of the manifest of '{instance.copy.label}' is unknown", lines, instance.scope.repository)
+            if keys[-1] in sections or (is_template_text and is_safeguard(keys)):
+                unknown_values.append(value)
+    lines = _extent_of_inputs(unknown_values, instance)
+    _record_gap(
+        instance, f"a part of the manifest of '{instance.copy.label}' is unknown", lines, instance.scope.repository
+    )
 
 
 def inputs_of_manifest(instance: Instance) -> ManifestInputs:
@@ -121,7 +124,8 @@ def _is_whole_file(value: Value) -> bool:
     return value.origin is not None and value.text == value.origin.file.text
 
 
-def _skip(member: Instance | ModuleCall, reason: str, lines: Extent, repository: Repository) -> None:
+def _record_gap(member: Instance | ModuleCall, reason: str, lines: Extent, repository: Repository) -> None:
+    """Record a gap that is only reported when one of these lines is edited, which is what its empty form means."""
     if lines:
         path = repository.path_of(member.origin.file)
         repository.skip(Gap(path, "", reason, VARIABLES_ADVICE, name=".".join(member.block.labels), fed_by=lines))
@@ -155,9 +159,11 @@ def _extent_of_inputs(values: Iterable[Value], instance: Instance) -> Extent:
         if origin and _is_whole_file(step.value):
             lines |= extent_of_files([reader.repository.location(reader.repository.path_of(origin.file))])
         elif origin and step.content:
+            # If only one entry of a collection is read, that entry is traced separately, so take just the key.
             lines |= extent_of_span(origin) if step.lookup else extent_of_block(origin)
-        if call.operation in _READERS and call.operands and (name := call.operands[0].text):
-            lines |= extent_of_files(map(reader.repository.location, _matching_files([name], reader)))
+        reads_file = call.operation in _READERS and call.operands
+        if reads_file and (path := call.operands[0].text):
+            lines |= extent_of_files(map(reader.repository.location, _matching_files([path], reader)))
     return frozenset(lines)
 
 
@@ -169,7 +175,7 @@ class _UnknownFiles:
         self._origin = origin
         # Many resources share one file of settings.
         self._named_by = cache(partial(_files_named_by, origin=origin, reader=reader))
-        self._elsewhere = cache(partial(_settings_files, reader.repository))
+        self._all_settings_files = cache(partial(_settings_files, reader.repository))
 
     def extent(self, values: Iterable[Value], lookup: Lookup = (), *, is_data: bool = False) -> Extent:
         """Return the lines that the values may read through an unknown path, as in `yamldecode(file(var.path))`.
@@ -180,16 +186,26 @@ class _UnknownFiles:
         decoded: set[Value] = set()
         for step in trace(values, self._origin, lookup):
             call = _derivation_of(step.value)
+            # The trace runs from results to inputs, so a decoder is seen before the file that it decodes.
             if call.operation in DECODERS or step.value in decoded:
                 decoded.update(call.operands, call.candidates)
-            if call.operation in (*_READERS, *_HCL_READERS) and call.operands and call.operands[0].is_unknown:
-                endings = word_list("ending of a data file") if is_data or step.value in decoded else ()
-                for path in self._candidates(call.operands[0], _HCL_READERS.get(call.operation, endings), step.lookup):
-                    lines |= _extent_in_file(path, step.lookup, self.reader.repository)
+            if call.operation not in (*_READERS, *_HCL_READERS) or not call.operands:
+                continue
+            path_argument = call.operands[0]
+            if not path_argument.is_unknown:
+                continue
+            data_endings = word_list("ending of a data file") if is_data or step.value in decoded else ()
+            endings = _HCL_READERS.get(call.operation, data_endings)
+            for path in self._candidates(path_argument, endings, step.lookup):
+                lines |= _extent_in_file(path, step.lookup, self.reader.repository)
         return frozenset(lines)
 
     def _candidates(self, path: Value, endings: tuple[str, ...], lookup: Lookup) -> list[str]:
-        """Return the files that an unknown path may name. Without a hint, they have one of the `endings`."""
+        """Return the files that an unknown path may name.
+
+        If part of the file name is known, that decides. Otherwise take the settings files with one of the `endings`:
+        those that match the path's known start and, if that is unknown too, any that has all the keys in `lookup`.
+        """
         if named := self._named_by(path):
             return named
         if not endings:  # a text file with no hint at its name is usually a key or a certificate
@@ -201,7 +217,7 @@ class _UnknownFiles:
         may_be_anywhere = any(pattern.startswith("*") for pattern in patterns)
         if not keys or not may_be_anywhere:
             return nearby
-        with_all_keys = [file for file, text in self._elsewhere(endings) if all(key in text for key in keys)]
+        with_all_keys = [file for file, text in self._all_settings_files(endings) if all(key in text for key in keys)]
         return nearby + with_all_keys
 
 
@@ -238,7 +254,8 @@ def _files_named_by(path: Value, origin: Origin, reader: FileReader) -> list[str
     if all(pattern.endswith("*") for pattern in patterns):
         # The name may be one of a map's values, a branch, or a match of `fileset`.
         texts = [_as_glob(step.value) for step in trace([path], origin) if step.value.text or step.value.is_filled]
-        patterns = [pattern[:-1] + text for pattern in patterns for text in texts if not text.endswith("*")]
+        known_endings = [text for text in texts if not text.endswith("*")]
+        patterns = [pattern.removesuffix("*") + ending for pattern in patterns for ending in known_endings]
     # An unknown folder may be anywhere.
     anywhere = []
     for pattern in patterns:
@@ -258,7 +275,7 @@ def _globs_of(path: Value, reader: FileReader) -> list[str]:
     globs = [absolute(f"{parent}/{name}") for parent in unit.parents]
     if name.endswith("*"):
         return globs
-    # A glob without a match would span the folders of other units.
+    # The name's ending is known, so return the existing files. An unmatched glob would later span other units.
     files = map(absolute, _matching_files(globs, reader))
     return [file for file in files if any(matches_path_glob(file, glob) for glob in globs)]
 
@@ -303,4 +320,6 @@ def _extent_of_entries(parts: Sequence[Part], lookup: Lookup) -> Extent:
         lists_and_scalars = [part for part in parts if not part.is_mapping]
         return key_lines | extent_of_values(lists_and_scalars)
     selected = _extent_of_entries([*entries, *items], lookup[1:])
-    return selected | key_lines if selected and key else selected
+    if selected and key:  # renaming the key would change what the lookup finds
+        return selected | key_lines
+    return selected

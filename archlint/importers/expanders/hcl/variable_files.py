@@ -48,11 +48,14 @@ class VariableFileOwners:
     @classmethod
     def among(cls, repository: Repository, folders: Collection[str]) -> VariableFileOwners:
         """Return the owner of each variable file of the repository: the nearest of these folders above it."""
-        paths = (
-            path for path in repository.named(*VARIABLE_FILES) if _NOT_VALUES.isdisjoint(_words_of_path(path)[-3:])
-        )
-        owners = {path: next((parent for parent in _parent_folders(path) if parent in folders), None) for path in paths}
-        return cls(owners, dict.fromkeys(sorted(words_of(posixpath.basename(folder)) for folder in folders)))
+        owners = {}
+        for path in repository.named(*VARIABLE_FILES):
+            last_words = _words_of_path(path)[-3:]
+            holds_values = _NOT_VALUES.isdisjoint(last_words)
+            if holds_values:
+                owners[path] = next((parent for parent in _parent_folders(path) if parent in folders), None)
+        folder_names = sorted(words_of(posixpath.basename(folder)) for folder in folders)
+        return cls(of=owners, names=dict.fromkeys(folder_names))
 
 
 class VariableFiles:
@@ -60,7 +63,7 @@ class VariableFiles:
         self._modules = modules
         self._repository = modules.repository
         self._owners = owners.of
-        self._names = owners.names
+        self._module_names = owners.names
         self._constants = _Constants(budget)
 
     def automatic(self, folder: str) -> list[str]:
@@ -80,22 +83,29 @@ class VariableFiles:
         """
         automatic = self.automatic(folder)
         own_files = [path for path, owner in self._owners.items() if owner == folder and path not in automatic]
-        nearby = (
+        files_per_parent = (
             [path for path, owner in self._owners.items() if owner in (None, parent) and _lies_in(path, parent)]
             for parent in list(_parent_folders(folder))[:_LEVELS_UP]
         )
+        # Collected nearest first and returned in reverse, because later files win.
         shared: dict[str, None] = {}
-        for paths in (own_files, *nearby):
-            fitting = [path for path in paths if self._is_for(path, folder, module, is_own=paths is own_files)]
+        for paths in (own_files, *files_per_parent):
+            is_own = paths is own_files
+            fitting = [path for path in paths if self._is_for(path, folder, module, is_own=is_own)]
             shared.update((path, None) for path in fitting if _is_shared(path))
             specific = [path for path in fitting if path not in shared and self._may_be_for_production(path)]
-            best = self._repository.choose(specific, or_any=paths is own_files and not automatic)
+            # Without automatic files, one of the module's own files will do even if it isn't named for the environment.
+            best = self._repository.choose(specific, or_any=is_own and not automatic)
             if best is not None:
                 return [*reversed(shared), *_with_companions(best, specific)]
         return list(reversed(shared))
 
     def below_given(self, given: Sequence[SourceFile], folder: str, module: Module) -> list[str]:
-        """Return the readable `chosen` files, unless the files of `--var-file` replace them."""
+        """Return the readable variable files to apply before the `given` files of `--var-file`.
+
+        There are none if the given files replace the repository's, which is decided by comparing the variables they
+        set.
+        """
         owners = (None, folder, *_parent_folders(folder))
         automatic = self.automatic(folder)
         paths = (path for path, owner in self._owners.items() if owner in owners and path not in automatic)
@@ -114,17 +124,21 @@ class VariableFiles:
 
     def _is_for(self, path: str, folder: str, module: Module, *, is_own: bool) -> bool:
         """Return whether a variable file may be meant for the root module in a folder. `is_own`: it lies below it."""
-        has_other_purpose = purpose_of(posixpath.relpath(f"/{path}", f"/{folder}")) and not self._repository.is_stated(
-            path
-        )
-        if has_other_purpose or not self._repository.allows(path):
+        relative_path = posixpath.relpath(f"/{path}", f"/{folder}")
+        is_test_or_example = purpose_of(relative_path) and not self._repository.is_stated(path)
+        if is_test_or_example or not self._repository.allows(path):
             return False
         if is_own:
             return True
         # In a folder that several root modules share, a file may be named after one of them.
         folder_words = set(map(words_of, folder.split("/")))
-        is_for_other_root = any(words in self._names and words not in folder_words for words in read_path(path).rest)
-        return not is_for_other_root and not self.values_of(path).keys().isdisjoint(module.variables)
+        is_for_other_root = any(
+            words in self._module_names and words not in folder_words for words in read_path(path).rest
+        )
+        if is_for_other_root:
+            return False
+        variables_in_file = self.values_of(path).keys()
+        return not variables_in_file.isdisjoint(module.variables)
 
     def values(self, paths: Iterable[str]) -> dict[str, Value]:
         """Return the merged values of variable files. Later files win."""

@@ -11,7 +11,10 @@ from archlint.production.parts import Part
 
 
 def controllers_of(values: Part) -> dict[str, Part]:
-    """Return the values of each enabled controller under the usual keys, or nothing for another chart's values."""
+    """Return each enabled entry of `controllers` in app-template values, converted to `replicas`, `image` and so on.
+
+    The values of other charts give an empty result.
+    """
     controllers = {
         key: controller
         for key, controller in stated(values, "controllers").items()

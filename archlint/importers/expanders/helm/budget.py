@@ -42,32 +42,44 @@ def text_key(text: str) -> str:
 class Budget:
     """Counts the steps that the templates of one repository take. `left` is what the current template may still use."""
 
-    __slots__ = ("_asked", "_earned", "_granted", "_paid", "_templates", "_total", "left")
+    __slots__ = (
+        "_charged_parse_steps",
+        "_earned",
+        "_parse_steps_since_mark",
+        "_repository_balance",
+        "_template_allowance",
+        "_template_count",
+        "left",
+    )
 
     def __init__(self) -> None:
         self._earned = min(STEPS_AT_START, STEPS_OF_REPOSITORY)
-        self._total = self._earned
-        self._granted = STEPS_OF_TEMPLATE
-        self.left = self._granted
-        self._templates = 0
-        self._paid: dict[str, int] = {}
-        self._asked: dict[str, int] = {}
+        self._repository_balance = self._earned
+        self._template_allowance = STEPS_OF_TEMPLATE
+        self.left = self._template_allowance
+        self._template_count = 0
+        self._charged_parse_steps: dict[str, int] = {}
+        self._parse_steps_since_mark: dict[str, int] = {}
 
     def next_template(self) -> None:
-        """Settle the steps of the last template, and grant the next template its steps."""
-        self._templates += 1
+        """Settle the steps of the last template, and grant the next template its steps.
+
+        Templates draw on one balance for the repository. Each adds a little to it, up to a total limit.
+        """
+        self._template_count += 1
         earned = min(STEPS_EARNED, STEPS_OF_REPOSITORY - self._earned)
         self._earned += earned
-        spent = self._granted - self.left if self.left >= 0 else 2 * self._granted  # an overrun costs double
-        self._total = max(self._total - spent, 0) + earned
-        self._granted = min(STEPS_OF_TEMPLATE, self._total)
-        self.left = self._granted
+        allowance = self._template_allowance
+        spent = allowance - self.left if self.left >= 0 else 2 * allowance  # an overrun costs double
+        self._repository_balance = max(self._repository_balance - spent, 0) + earned
+        self._template_allowance = min(STEPS_OF_TEMPLATE, self._repository_balance)
+        self.left = self._template_allowance
 
     def spend(self, steps: int) -> None:
         """Count steps for the current template. Raises LimitError if it has none left."""
         self.left -= steps
         if self.left < 0:
-            if self._granted < STEPS_OF_TEMPLATE:
+            if self._template_allowance < STEPS_OF_TEMPLATE:
                 raise LimitError("this repository's templates take too many steps to render")
             raise LimitError(f"it takes more than {STEPS_OF_TEMPLATE:,} steps to render")
 
@@ -85,15 +97,15 @@ class Budget:
         """Count the steps for parsing a text, only the first time that this text is parsed."""
         key = text_key(text)
         steps = len(text) // 2
-        self._asked[key] = steps
-        if key not in self._paid:
+        self._parse_steps_since_mark[key] = steps
+        if key not in self._charged_parse_steps:
             self.spend(steps)
-            self._paid[key] = steps
+            self._charged_parse_steps[key] = steps
 
     def mark(self) -> tuple[int, int]:
         """Start to measure some work, and return the counters to pass to `work`."""
-        self._asked = {}
-        return self._templates, self._spent
+        self._parse_steps_since_mark = {}
+        return self._template_count, self._spent
 
     def work(self, since: tuple[int, int]) -> tuple[int, int, dict[str, int]]:
         """Return the templates, steps and parsed texts since a `mark`, as the arguments for `repeat`.
@@ -101,18 +113,18 @@ class Budget:
         No limit may have been reached meanwhile.
         """
         templates_before, spent_before = since
-        return self._templates - templates_before, self._spent - spent_before, self._asked
+        return self._template_count - templates_before, self._spent - spent_before, self._parse_steps_since_mark
 
     def repeat(self, templates: int, steps: int, parsed: dict[str, int]) -> bool:
         """Charge a cached result's work as if it were done again. Return False if it may exceed the budget.
 
         This gives later templates the same budget with and without the cache.
         """
-        steps += sum(cost for key, cost in parsed.items() if key not in self._paid)
+        steps += sum(cost for key, cost in parsed.items() if key not in self._charged_parse_steps)
         if steps > self._available:
             return False
-        self._total -= steps
-        self._paid |= parsed
+        self._repository_balance -= steps
+        self._charged_parse_steps |= parsed
         for _ in range(templates):
             self.next_template()
         return True
@@ -120,12 +132,12 @@ class Budget:
     @property
     def _available(self) -> int:
         """Return the steps that the repository has left, after those that the current template has used."""
-        return self._total - (self._granted - self.left)
+        return self._repository_balance - (self._template_allowance - self.left)
 
     @property
     def _spent(self) -> int:
         """Return the steps used so far, without those for parsing."""
-        return self._earned - self._available - sum(self._paid.values())
+        return self._earned - self._available - sum(self._charged_parse_steps.values())
 
     def spend_on(self, value: object, depth: int = 0) -> None:
         """Count the steps for walking through a value, before a function does that. Raises LimitError."""
@@ -137,6 +149,7 @@ class Budget:
                 raise LimitError(f"its data is nested more than {MAX_DATA_DEPTH} levels deep")
             self.spend(len(value) * (1 + depth // 8))
             for child in (*value, *value.values()) if isinstance(value, dict) else value:
+                # A short text costs no steps, so it isn't worth a call.
                 if not isinstance(child, str) or len(child) >= CHARACTERS_IN_STEP:
                     self.spend_on(child, depth + 1)
 
@@ -148,14 +161,17 @@ def _steps_for_characters(count: int) -> int:
 def _printf_cost(layout: str, *arguments: object) -> int:
     """Return the steps that `printf` may take with this format and these arguments."""
     # A width may have any size, and `%[1]s` repeats an argument.
-    options = _WIDTH.findall(layout)
-    widths = sum(int(digits) for option in options for digits in _DIGITS.findall(option))
-    if "*" in layout:
-        widths += len(options) * max((abs(number) for number in arguments if isinstance(number, int)), default=0)
-    if widths or "[" in layout:
-        widths = (widths + 1) * max(map(_count_of_values, arguments), default=1)
-        widths += len(options) * sum(len(str(argument)) for argument in arguments)
-    return _steps_for_characters(widths) + len(options)
+    verb_options = _WIDTH.findall(layout)
+    characters = sum(int(digits) for option in verb_options for digits in _DIGITS.findall(option))
+    if "*" in layout:  # `%*d` takes its width from an argument
+        largest_number = max((abs(number) for number in arguments if isinstance(number, int)), default=0)
+        characters += len(verb_options) * largest_number
+    if characters or "[" in layout:
+        # At worst, every item of a collection is padded, and every verb prints all arguments.
+        padding = (characters + 1) * max(map(_count_of_values, arguments), default=1)
+        arguments_length = sum(len(str(argument)) for argument in arguments)
+        characters = padding + len(verb_options) * arguments_length
+    return _steps_for_characters(characters) + len(verb_options)
 
 
 def _count_of_values(value: object) -> int:
@@ -164,7 +180,11 @@ def _count_of_values(value: object) -> int:
 
 
 def _search_cost(pattern: str, text: str, *_: object) -> int:
-    """Return the steps that one search of a regular expression in a text may take."""
+    """Return the steps that one search of a regular expression in a text may take.
+
+    The estimate is the pattern's states times the text's length, at 16 characters per step. `a{5}` adds 5 states, and
+    `(ab){5}` multiplies them by 5. An overlong pattern is only partly scanned, and is charged its length squared.
+    """
     # The engine follows all states of a pattern at once, and writes out counted repeats.
     states = len(pattern) if len(pattern) <= _MAX_PATTERN else len(pattern) ** 2
     group_repeats = 1
@@ -180,9 +200,10 @@ def _search_cost(pattern: str, text: str, *_: object) -> int:
 
 def _repeated_search_cost(pattern: str, text: str, replacement: object = "") -> int:
     """Return the steps that finding or replacing all matches may take. Each search may read to the text's end."""
-    return _search_cost(pattern, text) * (1 + len(text) // 64) + _steps_for_characters(
-        len(text) * len(str(replacement))
-    )
+    searches = 1 + len(text) // 64
+    search_steps = _search_cost(pattern, text) * searches
+    max_output_length = len(text) * len(str(replacement))
+    return search_steps + _steps_for_characters(max_output_length)
 
 
 def _comparison_cost(items: list[object], *others: object) -> int:

@@ -137,7 +137,8 @@ class ChartLoader:
 
         It has the same name and major version, and is not just a wrapper around a chart of the same name.
         """
-        if name in CHARTS or "bitnami" in source:
+        is_third_party = name in CHARTS or "bitnami" in source
+        if is_third_party:
             return None
         for chart in self._by_name.get(name, ()):
             is_wrapper = any(entry["name"].text() == name for entry in chart.metadata["dependencies"].each())
@@ -225,6 +226,7 @@ class Chart:
         return self._packed is None and self._repository.path_of(file) != self._place_of(name)
 
     def _place_of(self, name: str) -> str:
+        """Return the repository path of a chart's file, with symlinks resolved in the folders above it."""
         return self._repository.links.place_of(self.path_of(name))
 
     @cached_property
@@ -275,7 +277,8 @@ class Chart:
     @property
     def is_aside(self) -> bool:
         """Return whether the chart lies among tests or examples."""
-        return self._repository.chooses and self._repository.purpose_of(self.path) is not None
+        selects_production = self._repository.chooses
+        return selects_production and self._repository.purpose_of(self.path) is not None
 
     @property
     def is_library(self) -> bool:
@@ -310,11 +313,10 @@ class Chart:
             if (name := entry["name"].text())
         ]
         declared_names = {dependency.name for dependency in dependencies}
-        dependencies += [
-            Dependency(name, name, declared[""], chart)
-            for name, chart in vendored.items()
-            if name not in declared_names
-        ]
+        for key, chart in vendored.items():
+            if key not in declared_names:
+                no_declaration = declared[""]  # a missing key gives an empty part
+                dependencies.append(Dependency(key, key, no_declaration, chart))
         return tuple(dependencies)
 
     def _read_mapping(self, name: str, form: str) -> Part:
@@ -331,9 +333,13 @@ class Chart:
                 part = self._loader.mapping(file)
             except SourceError as error:
                 self._repository.skip(Gap(path, form, f"{name}, {error.cause}"))
+        # Nobody can edit a packed chart, so its values are located where the repository asks for the chart.
         if self.anchor is not None:
             return placed(part.value if part else {}, self.anchor)
-        return part or placed({}, Origin(file or self.file("Chart.yaml") or ParsedFile(name, ""), 0, 0))
+        if part:
+            return part
+        fallback_file = file or self.file("Chart.yaml") or ParsedFile(name, "")
+        return placed({}, Origin(fallback_file, 0, 0))
 
     def _find_dependency(self, entry: Part, vendored: Chart | None) -> Chart | None:
         """Return the chart of a declared dependency: from `file://`, `charts/`, `--charts` or this repository.
@@ -343,12 +349,12 @@ class Chart:
         source = entry["repository"].text() or ""
         if self._packed is not None:
             return vendored
-        folder = (
-            self._repository.resolve(self.path, source.removeprefix("file://"))
-            if source.startswith("file://")
-            else None
-        )
-        chart = (None if folder is None else self._loader.chart(folder)) or vendored
+        chart = None
+        if source.startswith("file://"):
+            folder = self._repository.resolve(self.path, source.removeprefix("file://"))
+            if folder is not None:
+                chart = self._loader.chart(folder)
+        chart = chart or vendored
         name = entry["name"].text() or ""
         version = entry["version"].text() or ""
         if chart is not None and chart is vendored and source:

@@ -27,7 +27,11 @@ def stated_at(values: Part, route: str) -> Part:
 
 
 def mark_workloads(objects: Iterable[Part], facts: ChartFacts, values: Part, prefix: str, *, has_keys: bool) -> None:
-    """Put `KNOWN_CHART` into each workload. Without `has_keys`, the chart may only share the name of the known one."""
+    """Attach to each workload which well-known chart it comes from, and the values of that chart's known keys.
+
+    `prefix` is the path above the values, such as `redis.`. `has_keys` is False if the chart may only share the known
+    one's name.
+    """
     mark = {
         "name": facts.names[0],
         "publisher": facts.publisher,

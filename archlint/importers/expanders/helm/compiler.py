@@ -59,6 +59,7 @@ class Frame:
 
     def __init__(self, host: Host, dot: object) -> None:
         self.host = host
+        # Variables are numbered at compile time. Number 0 is `$`, the template's initial context.
         self.variables: dict[int, object] = {0: dot}
         self.output: list[str] = []
 
@@ -224,9 +225,9 @@ class Compiler:
             if isinstance(first, nodes.IdentifierNode) and first.name == "required" and len(arguments) == 2:
                 # The value is the second argument, as in `required MESSAGE .x`, or is piped in: `.x | required
                 # MESSAGE`.
-                arguments[1] = _checked_as_required(
-                    arguments[0], arguments[1], (rest[1:] or pipeline.commands[0].arguments)[-1]
-                )
+                message, value = arguments
+                value_node = rest[-1] if len(rest) > 1 else pipeline.commands[0].arguments[-1]
+                arguments = [message, _checked_as_required(message, value, value_node)]
             piped = [self._compile_term(first, arguments)]
         return piped[0]
 
@@ -258,6 +259,7 @@ def _run_both(frame: Frame, likely: Callable[[], object], other: Callable[[], ob
     results = []
     host.guesses += 1
     try:
+        # `guesses` counts the undecided conditions around this one. Each doubles the work, so the depth is limited.
         branches = (likely, other) if host.guesses <= _MAX_GUESSES else (likely,)
         for branch in branches:
             frame.output = []
@@ -270,19 +272,24 @@ def _run_both(frame: Frame, likely: Callable[[], object], other: Callable[[], ob
         frame.variables = old_variables
     if len(results) == 1:  # a skipped branch counts as printing and assigning nothing
         results.append(([], old_variables))
-    pieces, variables = results[0]
-    other_pieces, other_variables = results[1]
-    texts = "".join(pieces), "".join(other_pieces)
-    host.budget.spend(len(old_variables) + sum(map(len, texts)) // CHARACTERS_IN_STEP)
-    host.guessed += filter(has_objects, texts)
-    chosen_pieces = output_of(pieces, other_pieces)
-    output += chosen_pieces
-    for branch_pieces in (pieces, other_pieces):
-        if branch_pieces is not chosen_pieces and texts[0] != texts[1]:
-            host.hidden += hidden_safeguards(branch_pieces)
-    old_variables.update(
-        {variable: either(variables[variable], other_variables[variable]) for variable in old_variables}
-    )
+    (likely_pieces, likely_variables), (other_pieces, other_variables) = results
+    output += _merged_output(host, likely_pieces, other_pieces, variable_count=len(old_variables))
+    for variable in old_variables:
+        old_variables[variable] = either(likely_variables[variable], other_variables[variable])
+
+
+def _merged_output(host: Host, likely: list[str], other: list[str], *, variable_count: int) -> Sequence[str]:
+    """Return one output for two branches, and record their conditional objects and the safeguards that are dropped."""
+    likely_text = "".join(likely)
+    other_text = "".join(other)
+    host.budget.spend(variable_count + (len(likely_text) + len(other_text)) // CHARACTERS_IN_STEP)
+    host.guessed += filter(has_objects, (likely_text, other_text))
+    chosen = output_of(likely, other)
+    if likely_text != other_text:
+        for branch in (likely, other):
+            if branch is not chosen:
+                host.hidden += hidden_safeguards(branch)
+    return chosen
 
 
 def _checked_as_required(message: Expression, value: Expression, node: nodes.TermNode) -> Expression:
@@ -319,7 +326,7 @@ def _constant(value: Any) -> Expression:
 
 
 def _discard(_: object) -> None:
-    return None
+    """Drop a value, so that an assignment's result isn't mistaken for `break` or `continue`."""
 
 
 def _call_expression(name: str, arguments: Sequence[Expression]) -> Expression:
@@ -336,19 +343,19 @@ def _call_expression(name: str, arguments: Sequence[Expression]) -> Expression:
         frame.host.budget.spend(len(arguments))
         is_or = name == "or"
         value = None
-        guesses = []
+        undecided_values = []
         for argument in arguments:
             value = argument(frame, dot)
             if is_undecided(value):
-                guesses.append(value)
-            elif bool(value) is is_or:
+                undecided_values.append(value)
+            elif bool(value) is is_or:  # `or` stops at a true argument, and `and` at a false one
                 # An earlier undecided argument may have been the result instead of this text or number.
-                if guesses and value and not isinstance(value, bool | dict | list):
+                if undecided_values and value and not isinstance(value, bool | dict | list):
                     return UNKNOWN_TEXT
                 return value
-        if not guesses:
+        if not undecided_values:
             return value
-        return undecided(any(guesses) if is_or else all(guesses))
+        return undecided(any(undecided_values) if is_or else all(undecided_values))
 
     return and_or if name in ("and", "or") else call
 
@@ -374,12 +381,9 @@ def _field_expression(start: Expression, fields: Sequence[str], arguments: Seque
                 is_from_values = place_of(value) is not None
                 value = value[field]
                 continue
-            if value is None and is_from_values and fields[position - 2] != "global":
-                reason = f"reads a field of `.{'.'.join(fields[: position - 1])}`, which has no value"
-                frame.host.stop(HelmStop(reason, ".".join(fields).removeprefix("Values.")))
             if not isinstance(value, dict):
-                if (is_from_values or field == "Values") and value and not is_unknown(value):
-                    frame.host.stop(HelmStop(f"reads `.{'.'.join(fields[:position])}` from a value that isn't a map"))
+                if is_from_values or field == "Values":
+                    _report_field_of_non_map(frame.host, value, fields, position, is_from_values=is_from_values)
                 return value if is_unknown(value) else MISSING
             is_from_values = place_of(value) is not None
             if isinstance(value, Table) and field in value.methods:
@@ -390,6 +394,22 @@ def _field_expression(start: Expression, fields: Sequence[str], arguments: Seque
         return value
 
     return select
+
+
+def _report_field_of_non_map(
+    host: Host, value: object, fields: Sequence[str], position: int, *, is_from_values: bool
+) -> None:
+    """Record Helm's error for reading the field at `position`, counted from 1, of nil or of a known scalar or list.
+
+    Nil only counts if it comes from the chart's values, and isn't their `global` section.
+    """
+    parent_fields = fields[: position - 1]
+    if value is None:
+        if is_from_values and parent_fields[-1] != "global":
+            reason = f"reads a field of `.{'.'.join(parent_fields)}`, which has no value"
+            host.stop(HelmStop(reason, ".".join(fields).removeprefix("Values.")))
+    elif value and not is_unknown(value):
+        host.stop(HelmStop(f"reads `.{'.'.join(fields[:position])}` from a value that isn't a map"))
 
 
 def _call_method(method: Callable[..., object], arguments: list[object]) -> object:

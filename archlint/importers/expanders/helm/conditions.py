@@ -28,10 +28,13 @@ def output_of(likely: Sequence[str], other: Sequence[str]) -> Sequence[str]:
     """
     text = "".join(likely)
     other_text = "".join(other)
-    if text == other_text or has_objects(text) or text.split() == other_text.split():
+    if text == other_text or has_objects(text):
+        return likely
+    differs_only_in_spacing = text.split() == other_text.split()
+    if differs_only_in_spacing:
         return likely
     if has_objects(other_text):
-        return other if not text.strip() else likely
+        return likely if text.strip() else other
     if all(_API_VERSION.fullmatch(branch.strip()) for branch in (text, other_text)):
         # Both branches print an API version, so prefer the stable one.
         return other if "alpha" in text or "beta" in text else likely
@@ -41,6 +44,7 @@ def output_of(likely: Sequence[str], other: Sequence[str]) -> Sequence[str]:
     # For a name fragment such as `-canary`, take the likely branch, because it only tells objects apart.
     if is_unknown(text) or all(_NAME_PIECE.fullmatch(branch) or not branch.strip() for branch in (text, other_text)):
         return likely
+    # The branches print different scalars. Keep only the white space around the value.
     printed = text if text.strip() else other_text
     return [printed.replace(printed.strip(), UNKNOWN_TEXT)]
 
@@ -59,7 +63,9 @@ def either(likely: object, other: object) -> object:
 
     If the likely value is a collection, that is returned.
     """
-    if likely is other or isinstance(likely, dict | list) or (likely == other and not is_undecided(likely)):
+    if likely is other or isinstance(likely, dict | list):
+        return likely
+    if likely == other and not is_undecided(likely):
         return likely
     # Both markers are unknown, but `MISSING` is falsy, which preserves the guess in later conditions.
     if not likely:

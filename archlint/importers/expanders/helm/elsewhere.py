@@ -15,15 +15,15 @@ from archlint.knowledge.known_signs import CHARTS
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Fields, Origin, Part
 
 _SCALERS = ("autoscaling", "hpa", "autoscale", "horizontalPodAutoscaler")
-_VARIABLES = ("env", "environment", "envVars", "extraEnv", "extraEnvs", "extraEnvVars", "environmentVariables")
+_ENV_KEYS = ("env", "environment", "envVars", "extraEnv", "extraEnvs", "extraEnvVars", "environmentVariables")
 _VARIABLE = re.compile(r"[A-Z][A-Z0-9_]+")
 _CPU = "targetCPUUtilizationPercentage"
-_START = {"command": ("command", "containerCommand", "entrypoint"), "args": ("args", "containerArgs", "cmd")}
+_COMMAND_KEYS = {"command": ("command", "containerCommand", "entrypoint"), "args": ("args", "containerArgs", "cmd")}
 _PROBES = ("livenessProbe", "readinessProbe", "startupProbe")
 _POD_KEYS = ("terminationGracePeriodSeconds", "priorityClassName", "topologySpreadConstraints", "affinity")
 _ROUTES = ("httpRoute", "httproute", "route")
-_STRONG_SIGNS = (*COUNTS, *_SCALERS, "schedule")
-_SIGNS = (*_STRONG_SIGNS, "image", "resources", *_PROBES, "ingress", "ingressHost")
+_SCALING_OR_SCHEDULE_KEYS = (*COUNTS, *_SCALERS, "schedule")
+_WORKLOAD_KEYS = (*_SCALING_OR_SCHEDULE_KEYS, "image", "resources", *_PROBES, "ingress", "ingressHost")
 _KINDS = {kind.lower(): kind for kind in ("StatefulSet", "DaemonSet", "Job")}
 _NO_WORKLOAD = re.compile(
     r"global|defaults?|common|tests?|metrics|persistence|ingress|service|rbac|crds?|hpa|pdb|keda|autoscal\w+|"
@@ -67,15 +67,15 @@ def workload_sections(values: Part) -> dict[str, Part]:
         image = stated(values, "image")
         return {key: placed({"replicaCount": count, "image": image}, count.origin) for key, count in counts.items()}
     candidates = dict(_candidate_sections(values))
-    with_count = {key: section for key, section in candidates.items() if stated(section, *_STRONG_SIGNS)}
-    if stated(values, *_STRONG_SIGNS) or (not with_count and stated(values, *_SIGNS, *_VARIABLES)):
+    with_count = {key: section for key, section in candidates.items() if stated(section, *_SCALING_OR_SCHEDULE_KEYS)}
+    if stated(values, *_SCALING_OR_SCHEDULE_KEYS) or (not with_count and stated(values, *_WORKLOAD_KEYS, *_ENV_KEYS)):
         return {"": values, **with_count}
     with_image = {
         key: section for key, section in candidates.items() if stated(section, "image") and len(section.value) > 1
     }
-    return {**with_image, **with_count} or {
-        key: section for key, section in candidates.items() if stated(section, *_SIGNS)
-    }
+    if with_image or with_count:
+        return {**with_image, **with_count}
+    return {key: section for key, section in candidates.items() if stated(section, *_WORKLOAD_KEYS)}
 
 
 def _candidate_sections(values: Part) -> Iterator[tuple[str, Part]]:
@@ -83,10 +83,11 @@ def _candidate_sections(values: Part) -> Iterator[tuple[str, Part]]:
     for key, section in values.items():
         if is_off(section) or _NO_WORKLOAD.fullmatch(key):
             continue
-        is_workload_setting = key in _SIGNS or key in _VARIABLES
+        is_workload_setting = key in _WORKLOAD_KEYS or key in _ENV_KEYS
         if is_workload_setting or key in CHARTS:  # well-known subcharts are guessed separately
             continue
-        if key.lower() in _COLLECTIONS and not stated(section, *_SIGNS):
+        if key.lower() in _COLLECTIONS and not stated(section, *_WORKLOAD_KEYS):
+            # The section groups several workloads, as a mapping by name or as a list of named items.
             list_items = [(stated(item, "name").text() or "", item) for item in section.each()]
             for name, item in (*section.items(), *list_items):
                 if name and not is_off(item):
@@ -104,11 +105,16 @@ def objects_from(name: str, values: Part, origin: Origin) -> Iterator[Part]:
     if len(sections) == 1:
         [(key, section)] = sections.items()
         yield from _workload_objects(name, key, section, values, origin)
+        # The only workload gets the top-level ingress, unless it has its own.
         if not stated(section, "ingress", "ingressHost", *_ROUTES):
             yield from _ingress_and_routes(stated(section, "fullnameOverride").text() or name, values)
         return
     for key, section in sections.items():
-        workload_name = name if key in ("", name) else f"{name}-{_CAPITAL.sub('-', key).lower()}"
+        if key in ("", name):  # "" is the top level of the values
+            workload_name = name
+        else:
+            kebab_case_key = _CAPITAL.sub("-", key).lower()
+            workload_name = f"{name}-{kebab_case_key}"
         yield from _workload_objects(workload_name, key, section, values, section.origin if key else origin)
 
 
@@ -117,14 +123,16 @@ def _workload_objects(name: str, key: str, section: Part, values: Part, origin: 
     name = stated(section, "fullnameOverride").text() or name
     image = image_of(stated(section, "image", "imageName", "imagePackage") or stated(values, "image"))
     # The top-level workload uses its image's command and arguments, unless the values override them.
-    start: dict[str, object] = {} if key else {word: stated(section, *_START[word]) or [] for word in _START}
-    template = pod_template(name, section, image, origin, start)
+    command_fields: dict[str, object] = (
+        {} if key else {field: stated(section, *_COMMAND_KEYS[field]) or [] for field in _COMMAND_KEYS}
+    )
+    template = pod_template(name, section, image, origin, command_fields)
     kind = _KINDS.get((stated(section, "kind").text() or "").lower(), "Deployment")
     if (schedule := stated(section, "schedule")).text():
         job = open_mapping({"spec": open_mapping({"template": template}, origin)}, origin)
         spec = {"schedule": schedule, "concurrencyPolicy": stated(section, "concurrencyPolicy"), "jobTemplate": job}
         yield new_object("batch/v1", "CronJob", name, spec, origin)
-    elif kind == "Job" or (key.lower().endswith("job") and not stated(section, *_STRONG_SIGNS)):
+    elif kind == "Job" or (key.lower().endswith("job") and not stated(section, *_SCALING_OR_SCHEDULE_KEYS)):
         yield new_object("batch/v1", "Job", name, {"template": template}, origin)
     else:
         yield from workload_with_scaling(
@@ -149,7 +157,8 @@ def image_of(image: Part) -> Part:
     registry = stated(image, "registry").text()
     if not path.text():
         return image.with_value(None)
-    text = f"{f'{registry}/' if registry else ''}{path.text()}:{tag.text() or UNKNOWN_TEXT}"
+    prefix = f"{registry}/" if registry else ""
+    text = f"{prefix}{path.text()}:{tag.text() or UNKNOWN_TEXT}"
     return (tag or path).with_value(text)
 
 
@@ -207,6 +216,7 @@ def workload_with_scaling(
         yield new_object("autoscaling/v1", "HorizontalPodAutoscaler", name, fields, scaler.origin)
     budget = stated(section, "podDisruptionBudget", "pdb")
     bounds = {key: part for key in ("minAvailable", "maxUnavailable") if (part := stated(budget, key)).text()}
+    # Kubernetes rejects a disruption budget that sets both bounds.
     if len(bounds) == 1 and not is_off(budget):
         budget_spec = placed({"selector": selector, **bounds}, budget.origin)
         yield new_object("policy/v1", "PodDisruptionBudget", name, budget_spec, budget.origin)
@@ -229,16 +239,16 @@ def _env_sections(section: Part) -> Iterator[Part]:
 
     These are under the usual keys, or are any other mapping, such as `vars` or `config.data`, with keys in capitals.
     """
-    other_parts = [part for key, part in section.items() if key not in _VARIABLES and "secret" not in key.lower()]
+    other_parts = [part for key, part in section.items() if key not in _ENV_KEYS and "secret" not in key.lower()]
     nested = []
     for part in other_parts:
-        is_workload = bool(stated(part, *_SIGNS))
+        is_workload = bool(stated(part, *_WORKLOAD_KEYS))
         if not is_workload and not is_off(part):
             nested.append(stated(part, "data", "env"))
     for part in (*other_parts, *nested):
         if part.is_mapping and part.value and all(map(_VARIABLE.fullmatch, part.value)):
             yield part
-    for key in _VARIABLES:
+    for key in _ENV_KEYS:
         yield stated(section, key)
 
 
@@ -275,7 +285,7 @@ def _ingress(name: str, section: Part) -> Iterator[Part]:
     hosts = [stated(section, "ingressHost"), stated(ingress, "host", "hostname"), *listed_hosts]
     paths = {"paths": [{"path": "/", "backend": {"service": {"name": name}}}]}
     # Skip hosts that are missing or templated.
-    rules = [{"host": host, "http": paths} for host in hosts if "{{" not in (host.text() or "{{")]
+    rules = [{"host": host, "http": paths} for host in hosts if (text := host.text()) and "{{" not in text]
     if rules and not is_off(ingress):
         origin = next(host for host in hosts if host.text()).origin
         metadata: dict[str, object] = {"name": name, "annotations": stated(ingress, "annotations") or {}}

@@ -47,7 +47,7 @@ _COMPARING = frozenset(
         "hasSuffix",
     }
 )
-_WALKING = frozenset(
+_NEEDING_KNOWN_INPUT = frozenset(
     {"int", "int64", "float64", "atoi", "len", "keys", "values", "first", "last", "rest", "pick", "omit"}
 )
 """Functions whose result is unknown if their first argument is unknown as a whole."""
@@ -119,20 +119,27 @@ def _get(*arguments: Any) -> object:
         return MISSING
     if not isinstance(first, str):  # Sprig's form
         return (first or {}).get(last, "")
+    current = last
     for key in first.split(".", _MAX_ROUTE):
-        if not isinstance(last, dict) or key not in last:
-            return last if is_unknown(last) else next(iter(defaults), None)
-        last = last[key]
-    return last
+        if isinstance(current, dict) and key in current:
+            current = current[key]
+        elif is_unknown(current):
+            return current
+        else:
+            return defaults[0] if defaults else None
+    return current
 
 
 def _kind(value: object) -> str:
     """Return the Go kind of a value as `kindOf` names it, such as `string`, `map` or `invalid`."""
     if isinstance(value, Number):
         return value.kind
-    return (
-        "invalid" if value is MISSING else next((name for kind, name in _KINDS if isinstance(value, kind)), "invalid")
-    )
+    if value is MISSING:
+        return "invalid"
+    for python_type, go_kind in _KINDS:
+        if isinstance(value, python_type):
+            return go_kind
+    return "invalid"
 
 
 def _type(value: object) -> str:
@@ -164,7 +171,8 @@ def _merge_function(name: str) -> Callable[..., object]:
         if not any(is_undecided(value) or getattr(value, "is_open", False) for value in maps):
             return result
         # An unknown map may add any key and, where it wins, replace any number.
-        return _as_open_table(result, hides_numbers=is_undecided(maps[0 if name == "merge" else -1]))
+        winning_map = maps[0] if name == "merge" else maps[-1]
+        return _as_open_table(result, hides_numbers=is_undecided(winning_map))
 
     return merge
 
@@ -192,9 +200,11 @@ def _accepting_nil(name: str) -> Callable[..., object]:
 
 def _dict(*values: object) -> dict[str, object]:
     """Return a map from alternating keys and values, as `dict` does."""
-    if any(isinstance(key, dict | list) for key in values[::2]):
+    keys = values[::2]
+    if any(isinstance(key, dict | list) for key in keys):
         raise TypeError
-    return dict(zip(map(printed, values[::2]), (*values[1::2], ""), strict=False))
+    padded_values = (*values[1::2], "")  # a last key without a value gets ""
+    return dict(zip(map(printed, keys), padded_values, strict=False))
 
 
 def _version(text: str) -> dict[str, object]:
@@ -312,20 +322,23 @@ def call(name: str, arguments: list[Any], budget: Budget) -> object:
     """Return the result of a template function, or an unknown value if it fails. Raises only LimitError."""
     budget.spend(1)
     try:
+        # Functions such as `default` handle unknown arguments themselves, and their results keep their origins.
         if (choose := _CHOOSING.get(name)) is not None:
             for argument in arguments:
                 # Long strings cost one step per 256 characters.
-                if isinstance(argument, str) and len(argument) >> 8:
-                    budget.spend(len(argument) >> 8)
+                if isinstance(argument, str) and len(argument) >= 256:
+                    budget.spend(len(argument) // 256)
             return choose(*arguments)
         if (compute := _COMPUTING.get(name)) is None:
             return UNKNOWN_TEXT
-        if not _spend_on_call(name, arguments, budget):
+        is_affordable = _spend_on_call(name, arguments, budget)
+        if not is_affordable:
             return UNKNOWN_TEXT
         if name in _COMPARING and any(map(is_undecided, arguments)):
             # Guess that an unknown value matches nothing.
             return undecided(name == "ne")
-        if name in _WALKING and is_undecided(arguments[0]):
+        # `len`, `keys` or `int` of an unknown value is unknown too.
+        if name in _NEEDING_KNOWN_INPUT and is_undecided(arguments[0]):
             return arguments[0]
         result = result_of(compute(*arguments))
     except (LimitError, RecursionError):
@@ -359,7 +372,8 @@ def _spend_on_call(name: str, arguments: list[Any], budget: Budget) -> bool:
 def _traced_result(name: str, arguments: list[Any], result: object) -> object:
     """Return a function's text or number with the origin of the last argument that has one.
 
-    It is unknown if an argument is unknown.
+    An unknown argument makes the result unknown, except for the `_SHALLOW` functions. Bools, collections and results
+    that are one of the arguments are returned unchanged.
     """
     if isinstance(result, bool) or not isinstance(result, str | int | float):
         return result
@@ -368,6 +382,7 @@ def _traced_result(name: str, arguments: list[Any], result: object) -> object:
         if result is argument:
             return result
         if is_unknown(argument) and not is_unknown(result) and name not in _SHALLOW:
+            # A falsy unknown value stays as it is, so that later conditions still guess false.
             return argument if not argument else text_at(UNKNOWN_TEXT, place_of(argument))
         if (argument_place := place_of(argument)) is not None:
             place = argument_place
@@ -383,8 +398,12 @@ def _traced_result(name: str, arguments: list[Any], result: object) -> object:
 def _traced_text(name: str, arguments: list[Any], result: Text) -> Text:
     """Return a result text that remembers the origins of its argument's lines, if the function keeps lines."""
     subject = arguments[-1] if arguments else None
-    if name in _KEEPING_LINES and isinstance(subject, Text) and subject.pieces and ("\n" in result or "indent" in name):
+    if name not in _KEEPING_LINES or not isinstance(subject, Text) or not subject.pieces:
+        return result
+    is_block_of_lines = "\n" in result or "indent" in name
+    if is_block_of_lines:
         result.pieces = (subject,)
+        # Functions such as `trim` and `nindent` remove or add leading line breaks, which shifts every line.
         result.skipped = _leading_empty_lines(subject) - _leading_empty_lines(result)
     return result
 

@@ -32,6 +32,7 @@ class IncludeCache:
     def state(self) -> State:
         """Return the key and the object id of each entry of the context, except `Template`."""
         entries = [entry for entry in self.context.items() if entry[0] != "Template"]
+        # Keep the values alive, so that Python doesn't reuse their ids.
         self._seen.update((id(value), value) for _, value in entries)
         return tuple((key, id(value)) for key, value in entries)
 
@@ -43,11 +44,12 @@ class IncludeCache:
     def before(self, function: str, arguments: Sequence[object]) -> None:
         """Drop the cached texts if a function that is about to run will change a map inside the context."""
         # A merge may also change the maps inside each of its arguments but the last.
-        changed = set(map(id, arguments[:1])) if function in ("set", "unset") else _ids_in(arguments[:-1])
-        changes_nested_value = not changed.isdisjoint(self._ids_in_context)
+        changed_ids = set(map(id, arguments[:1])) if function in ("set", "unset") else _ids_in(arguments[:-1])
+        changes_nested_value = not changed_ids.isdisjoint(self._ids_in_context)
         if changes_nested_value:
             self.forget()
-        if changes_nested_value or id(self.context) in changed:
+        # The other arguments become part of the context, so later changes to them count too.
+        if changes_nested_value or id(self.context) in changed_ids:
             self._ids_in_context.update(_ids_in(arguments[1:]))
 
     @cached_property

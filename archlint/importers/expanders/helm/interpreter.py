@@ -162,6 +162,7 @@ class Interpreter:
         finally:
             self._depth -= 1
         text = joined(frame.output)
+        # One line of output is a single value, such as a name, so it gets a single origin.
         if "\n" not in text.strip():
             text.place = _last_place(frame.output)
         return text
@@ -169,10 +170,10 @@ class Interpreter:
     def _include(self, name: object, dot: object) -> str:
         """Return the output of `include`, from the cache if the chart's context has not changed."""
         includes = self._includes
-        is_cacheable = (
-            dot is includes.context and len(includes.context) < MAX_CONTEXT_ENTRIES and len(self._definitions) == 1
-        )
-        if not is_cacheable or not isinstance(name, str) or self.guesses:
+        has_small_root_context = dot is includes.context and len(includes.context) < MAX_CONTEXT_ENTRIES
+        is_inside_tpl = len(self._definitions) != 1  # `tpl` may redefine helpers
+        is_in_undecided_branch = bool(self.guesses)
+        if not has_small_root_context or is_inside_tpl or is_in_undecided_branch or not isinstance(name, str):
             return self._included(name, dot)
         texts = includes.texts
         state = includes.state
@@ -183,6 +184,7 @@ class Interpreter:
         steps_before = self.budget.left
         guess_count = len(self.guessed)
         text = self._included(name, dot)
+        # A cache hit only replays the text, so a helper that did anything else isn't cached.
         has_effects = self.stops or self.misses_helper or len(self.guessed) > guess_count or includes.state != state
         if not has_effects:
             texts[name, state] = text, steps_before - self.budget.left

@@ -42,14 +42,17 @@ class Output:
         self._budget = budget
         self._holes = self._take_out_holes() if UNKNOWN_TEXT in text else {}
         self._text = "\n".join(self._lines)
-        self._starts = [0, *accumulate(len(line) + 1 for line in self._lines)]
-        self._templates: dict[int, Part] = {}
-        self._values: dict[int, list[Text]] = {}
-        self._collections: dict[int, Part] = {}
-        self._gaps: set[int] = set()
+        self._line_starts = [0, *accumulate(len(line) + 1 for line in self._lines)]
+        self._templates_by_line: dict[int, Part] = {}
+        self._values_by_line: dict[int, list[Text]] = {}
+        self._collections_by_line: dict[int, Part] = {}
+        self._lines_with_missing_value: set[int] = set()
         self._record_line_origins(text)
-        self._places = list(accumulate(map(self._templates.get, range(len(self._lines))), _latest, initial=fallback))
-        self._offset = 0
+        # A line without a template origin inherits that of the line above. Index 0 holds the fallback.
+        self._places = list(
+            accumulate(map(self._templates_by_line.get, range(len(self._lines))), _latest, initial=fallback)
+        )
+        self._document_start = 0
         self.documents = list(self._documents())
 
     def _take_out_holes(self) -> dict[int, int]:
@@ -77,38 +80,45 @@ class Output:
             if isinstance(piece, TemplateText):
                 self._budget.spend(len(piece.lines))
                 for offset, place in piece.lines:
-                    self._templates.setdefault(line + offset, place)
+                    self._templates_by_line.setdefault(line + offset, place)
             elif piece is GAP:
-                self._gaps.add(line)
+                self._lines_with_missing_value.add(line)
             elif isinstance(piece, Text) and piece.pieces:
+                # A concatenated text: visit each of its pieces, with the output line on which it starts.
                 self._budget.spend(len(piece.pieces) + len(piece) // 256)
                 line -= piece.skipped
                 if piece.place is not None and isinstance(piece.place.value, dict | list) and not piece.skipped:
-                    self._collections[line] = piece.place
-                lines = accumulate((child.count("\n") for child in piece.pieces), initial=line)
-                waiting += reversed(list(zip(piece.pieces, lines, strict=False)))
+                    self._collections_by_line[line] = piece.place
+                start_lines = accumulate((child.count("\n") for child in piece.pieces), initial=line)
+                waiting += reversed(list(zip(piece.pieces, start_lines, strict=False)))
             elif isinstance(piece, Text) and piece.place is not None:
+                # A single value. Its final line break doesn't start another line.
                 for offset in range(piece.count("\n", 0, -1) + 1):
-                    self._values.setdefault(line + offset, []).append(piece)
+                    self._values_by_line.setdefault(line + offset, []).append(piece)
 
     def _documents(self) -> Iterator[Part]:
         """Yield the documents of the output with their origins, except current CustomResourceDefinitions."""
         starts = [0, *(separator.start() for separator in _SEPARATOR.finditer(self._text))]
-        holes = sorted(self._holes)
+        unknown_lines = sorted(self._holes)
         # Each document is parsed alone, so that a broken one does not cost the others.
         for start, end in zip(starts, [*starts[1:], len(self._text)], strict=True):
-            self._offset = start
-            if _DEFINITION.search(self._text, start, end) and self._text.find(OLD_DEFINITION, start, end) < 0:
+            self._document_start = start
+            is_crd = _DEFINITION.search(self._text, start, end)
+            if is_crd and self._text.find(OLD_DEFINITION, start, end) < 0:
                 continue
             try:
                 documents = _parse_document(self._text[start:end])
             except (SourceError, UnicodeError) as error:
                 self.fault = self.fault or str(error)
                 continue
-            document_holes = holes[bisect_left(holes, self._line(0)) : bisect_right(holes, self._line(end - start))]
-            self.has_unknown_document |= bool(document_holes) and not documents
+            first_line = self._line(0)
+            last_line = self._line(end - start)
+            own_unknown_lines = unknown_lines[
+                bisect_left(unknown_lines, first_line) : bisect_right(unknown_lines, last_line)
+            ]
+            self.has_unknown_document |= bool(own_unknown_lines) and not documents
             for document in documents:
-                for line in document_holes:
+                for line in own_unknown_lines:
                     self._mark_hole(document.value, line, self._holes[line])
                 key = document.origin
                 value_origin = document.value_origin
@@ -118,16 +128,16 @@ class Output:
 
     def _line(self, position: int) -> int:
         """Return the output line of a position in the current document."""
-        return bisect_right(self._starts, self._offset + position) - 1
+        return bisect_right(self._line_starts, self._document_start + position) - 1
 
     def _column(self, position: int) -> int:
         """Return the column of a position in the current document."""
-        return self._offset + position - self._starts[self._line(position)]
+        return self._document_start + position - self._line_starts[self._line(position)]
 
     def _is_block_list(self, fields: Fields, key: str) -> bool:
         """Return whether a key's value is a list in block style, to which a later line can add items."""
         return isinstance(fields[key], Items) and not self._text.startswith(
-            "[", self._offset + fields.values_at[key][0]
+            "[", self._document_start + fields.values_at[key][0]
         )
 
     def _mark_hole(self, value: object, line: int, indent: int) -> None:
@@ -136,34 +146,49 @@ class Output:
         Descend to the collection that the hole's indentation belongs to. There, an empty key becomes unknown, a list
         gets an unknown item, or a mapping becomes open.
         """
-        position = self._starts[line] - self._offset
         if isinstance(value, Items):
-            self._budget.spend(len(value))
-            earlier_items = [index for index, span in enumerate(value.values_at) if span[0] < position]
-            if (
-                earlier_items
-                and isinstance(value[earlier_items[-1]], Fields)
-                and indent >= self._column(value.values_at[0][0])
-            ):
-                self._mark_hole(value[earlier_items[-1]], line, indent)
-            else:
-                value.append(UNKNOWN)
-                value.values_at.append((position, position))
+            self._mark_hole_in_list(value, line, indent)
         elif isinstance(value, Fields):
-            self._budget.spend(len(value))
-            key = next((key for key in reversed(value) if value.keys_at[key][0] < position), None)
-            column = indent + 1 if key is None else self._column(value.keys_at[key][0])
-            if key is not None and indent >= column and value[key] is None:
-                value[key] = UNKNOWN
-            elif key is not None and (indent > column or (indent == column and self._is_block_list(value, key))):
-                self._mark_hole(value[key], line, indent)
-            value.is_open |= indent <= column
+            self._mark_hole_in_mapping(value, line, indent)
+
+    def _mark_hole_in_list(self, items: Items, line: int, indent: int) -> None:
+        """Add an unknown item for an unknown line, unless the line is indented as part of the mapping above it."""
+        position = self._line_starts[line] - self._document_start
+        self._budget.spend(len(items))
+        earlier_indexes = [index for index, (start, _) in enumerate(items.values_at) if start < position]
+        item_above = items[earlier_indexes[-1]] if earlier_indexes else None
+        if isinstance(item_above, Fields):
+            first_item_start, _ = items.values_at[0]
+            if indent >= self._column(first_item_start):
+                self._mark_hole_in_mapping(item_above, line, indent)
+                return
+        items.append(UNKNOWN)
+        items.values_at.append((position, position))
+
+    def _mark_hole_in_mapping(self, fields: Fields, line: int, indent: int) -> None:
+        """Mark what an unknown line may add to a mapping: content for the key above it, further keys, or both."""
+        position = self._line_starts[line] - self._document_start
+        self._budget.spend(len(fields))
+        key_above = next((key for key in reversed(fields) if fields.keys_at[key][0] < position), None)
+        if key_above is None:
+            fields.is_open = True
+            return
+        key_start, _ = fields.keys_at[key_above]
+        key_column = self._column(key_start)
+        # In YAML, a list's items may start in the same column as its key.
+        if indent >= key_column and fields[key_above] is None:
+            fields[key_above] = UNKNOWN
+        elif indent > key_column or (indent == key_column and self._is_block_list(fields, key_above)):
+            self._mark_hole(fields[key_above], line, indent)
+        may_add_keys = indent <= key_column
+        fields.is_open |= may_add_keys
 
     def _with_origins(self, value: object, name: str | int, key: Span, value_span: Span) -> Part:
         """Return a parsed value as a Part, in which everything points to its value file or template line."""
         key_line = self._line(key[0])
         if isinstance(value, Fields):
             fields = Fields()
+            # An unknown key may be any key, so it is dropped and the mapping becomes open.
             fields.is_open = value.is_open or UNKNOWN_TEXT in value
             fields.repeated = value.repeated
             for field, child in value.items():
@@ -179,18 +204,21 @@ class Output:
                 items.add(self._with_origins(child, index, pointed_at(child, span), span))
             value = items
         else:
-            if value == UNKNOWN_TEXT or (value is None and key_line in self._gaps):
+            if value == UNKNOWN_TEXT or (value is None and key_line in self._lines_with_missing_value):
                 value = UNKNOWN
             elif name == "image" and isinstance(value, str):
+                # An empty path or tag, as in `app:`, is one that the pipeline sets.
                 value = _EMPTY_IN_IMAGE.sub(UNKNOWN_TEXT, value)
             return self._origin_of_text(value_span, key_line).with_value(value)
-        collection_origin = self._collections.get(self._line(value_span[0])) if isinstance(name, str) else None
+        # A collection that was printed whole, as by `toYaml`, points to its values file.
+        collection_origin = self._collections_by_line.get(self._line(value_span[0])) if isinstance(name, str) else None
         return (collection_origin or self._origin_of_text(key, key_line)).with_value(value)
 
     def _put(self, fields: Fields, key: str, part: Part, span: Span) -> None:
         """Add a part to a mapping. If its key comes from a template and its value does not, record that line too."""
         fields.put(key, part)
         line = self._line(span[0])
+        # Index 0 holds the fallback, so indexes are one above the line numbers.
         template = self._places[line + 1]
         if part.file is not template.file and self._origin_of_text(span, line) is template:
             fields.templates = fields.templates or {}
@@ -199,9 +227,10 @@ class Output:
     def _origin_of_text(self, span: Span, key_line: int) -> Part:
         """Return the origin of a span: the last value on its line that overlaps it, else the template line."""
         self._budget.spend(1)
-        for piece in reversed(self._values.get(self._line(span[0]), ())):
-            text = self._text[self._offset + span[0] : self._offset + span[1]]
-            self._budget.spend(1 + ((len(piece) + len(text)) >> 10))
+        start, end = span
+        for piece in reversed(self._values_by_line.get(self._line(start), ())):
+            text = self._text[self._document_start + start : self._document_start + end]
+            self._budget.spend(1 + (len(piece) + len(text)) // 1024)
             if text and piece.place is not None and (text in piece or piece.strip() in text):
                 return piece.place
         # `_places` starts with the fallback, so its indexes are one above the line numbers.
@@ -215,12 +244,12 @@ def _parse_document(text: str) -> tuple[Part, ...]:
     if _has_indented_start(text):  # Helm trims each document: `SplitManifests` in its package releaseutil
         text = text.lstrip().rjust(len(text), "\n")
     # The values that an Argo CD Application holds as text are read as a mapping, so that each keeps its origin.
-    with_values_inline = (
-        _VALUES_AS_TEXT.sub(lambda match: match[1].ljust(len(match[0])), text) if _ARGO.search(text) else text
-    )
-    with suppress(SourceError, UnicodeError):
+    if _ARGO.search(text):
+        # Replace the `|` of `values: |` with spaces.
+        with_values_inline = _VALUES_AS_TEXT.sub(lambda match: match[1].ljust(len(match[0])), text)
         if with_values_inline != text:
-            return read_yaml(ParsedFile("", with_values_inline))
+            with suppress(SourceError, UnicodeError):
+                return read_yaml(ParsedFile("", with_values_inline))
     return read_yaml(ParsedFile("", text))
 
 

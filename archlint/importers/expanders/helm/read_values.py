@@ -41,16 +41,16 @@ def paths_passed_on(chart: Chart, layers: Sequence[Part], ancestors: tuple[Chart
     for dependency in chart.dependencies:
         conditions = (dependency.declared["condition"].text() or "").split(",")
         yield from (tuple(condition.strip().split(".")) for condition in conditions)
-        if (subchart := dependency.chart) is None or subchart in ancestors or dependency.declared["import-values"]:
-            # The empty path covers all values.
+        subchart = dependency.chart
+        if subchart is None or subchart in ancestors or dependency.declared["import-values"]:
+            # What it reads can't be traced, so its whole section counts. The empty path covers all values.
             yield () if dependency.name == "common" else (dependency.key,)
-        else:
-            subchart_layers = [subchart.values, *layers]
-            paths = (
-                *paths_read(subchart, subchart_layers),
-                *paths_passed_on(subchart, subchart_layers, (*ancestors, chart)),
-            )
-            yield from ((dependency.key, *path) for path in paths)
+            continue
+        subchart_layers = [subchart.values, *layers]
+        read_directly = paths_read(subchart, subchart_layers)
+        read_further_down = paths_passed_on(subchart, subchart_layers, (*ancestors, chart))
+        for path in (*read_directly, *read_further_down):
+            yield (dependency.key, *path)
 
 
 @lru_cache(maxsize=1024)

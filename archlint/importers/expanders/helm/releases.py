@@ -39,7 +39,7 @@ if TYPE_CHECKING:
 
 __all__ = ["Charts", "Release"]
 
-_SERVING = ("Deployment", "StatefulSet", "DaemonSet", "Rollout")
+_LONG_RUNNING_KINDS = ("Deployment", "StatefulSet", "DaemonSet", "Rollout")
 _RUN_ONCE = ("Job", "Pod")
 _GUARDS_WORKLOAD = re.compile(r"(?i)pdb|disruption|hpa|autoscal|scaled-?object|\A.*\n\Z")
 """Matches the name and text of a template that may hold a budget or an autoscaler, or a name without any text."""
@@ -62,8 +62,8 @@ class Charts:
     def __init__(self, repository: Repository) -> None:
         self._repository = repository
         self._loader = ChartLoader(repository)
-        self._used: set[str] = set()
-        self._mentioned: set[str] = set()
+        self._deployed_folders: set[str] = set()
+        self._folders_of_other_environments: set[str] = set()
         self.inputs: dict[str, set[str]] = {}
         """By the folder of each rendered chart, the paths of its files and of those of its subcharts."""
         self._charts = self._loader.charts
@@ -83,7 +83,7 @@ class Charts:
 
     def mention(self, folder: str) -> None:
         """Record that another environment deploys this chart, so that it is not `standalone`."""
-        self._mentioned.add(folder)
+        self._folders_of_other_environments.add(folder)
 
     def published(self, reference: str) -> str | None:
         """Return the folder of the repository's chart that `registry/name` means, or None."""
@@ -109,7 +109,7 @@ class Charts:
                 release, release.name, values, self._repository.path_of(release.origin.file)
             )
         else:
-            self._used.add(chart.path)
+            self._deployed_folders.add(chart.path)
             objects = self._render_chart(release, chart, inputs) if self._repository.allows(chart.path, CHART) else []
         # An Ingress reaches only Services of its own namespace.
         namespaces = {
@@ -128,10 +128,10 @@ class Charts:
         return named
 
     def survey(self, release: Release, inputs: list[Inputs]) -> bool:
-        """Record a release's files and values without rendering it, and return whether that is enough.
+        """Try to record a release's files and values without rendering it. Return False if it must be rendered.
 
-        It must still be rendered in a full import, if it reads one of the survey's `rendered_files`, or if it may
-        deploy other releases.
+        A quick import only renders the releases that read one of the repository's `rendered_files`, or that may deploy
+        other releases. In a full import, `rendered_files` is None and every release is rendered.
         """
         rendered_files = self._repository.rendered_files
         if rendered_files is None or (chart := self._chart_of(release)) is None:
@@ -141,7 +141,7 @@ class Charts:
         paths = (*values_paths, *files_read(chart))
         if not rendered_files.isdisjoint(map(self._repository.location, paths)):
             return False
-        self._used.add(chart.path)
+        self._deployed_folders.add(chart.path)
         self._repository.claim(values_paths)
         self._repository.deploys(chart.path, CHART)
         self._repository.add_inputs(paths)
@@ -150,19 +150,21 @@ class Charts:
 
     def standalone(self) -> list[Release]:
         """Return the releases of the wanted environment that nothing in the repository declares."""
+        # Examples are candidates too. The selection rules decide whether to leave them out.
         examples = [chart for chart in self._charts if chart.is_aside]
-        unused = [chart.path for chart in (*self._applications, *examples) if chart.path not in self._used]
-        unused = [
-            folder
-            for folder in unused
-            if folder not in self._mentioned
-            or self._repository.keeps(ReferencedPath(folder, CHART, "other environments"))
-        ]
-        selected = self._repository.select(unused, CHART)
+        all_charts = (*self._applications, *examples)
+        undeployed = [chart.path for chart in all_charts if chart.path not in self._deployed_folders]
+        candidates = []
+        for folder in undeployed:
+            is_deployed_elsewhere = folder in self._folders_of_other_environments
+            if not is_deployed_elsewhere or self._repository.keeps(ReferencedPath(folder, CHART, "other environments")):
+                candidates.append(folder)
+        selected = self._repository.select(candidates, CHART)
         charts = [chart for folder in selected if (chart := self._loader.chart(folder))]
         releases = [release for chart in charts for release in self._releases_of(chart)]
         releases += [_release_without_chart(files) for files in self._values_files.without_chart()]
         if self._cli_values and not self._applications:
+            # With no local chart to apply them to, the `--values` files describe one release of a remote chart.
             name = _release_name(self._cli_values, ())
             releases = [Release(name, "", None, name, tuple(self._cli_values), self._cli_values[-1].origin)]
         return [replace(release, is_declared=False) for release in releases]
@@ -209,7 +211,10 @@ class Charts:
             yield Release(name or chart.name, "", chart.path, chart.name, tuple(file.values for file in files), origin)
 
     def _layers(self, release: Release, chart: Chart) -> list[Part]:
-        """Return the layers of values of a release, with those of `--values` last."""
+        """Return the layers of values of a release, with those of `--values` last.
+
+        Also report `--values` files that have no effect, and values that the release names but archlint can't read.
+        """
         cli_values = self._cli_values_for(chart)
         for values in cli_values:
             if self._values_files.fit(chart, values):
@@ -236,7 +241,8 @@ class Charts:
     def _with_set_options(self, values: Part, release: Release, name: str) -> Part:
         """Return the values with the `--set` options of the repository's scripts applied.
 
-        A value from a variable, or from several commands, is unknown. Names keep their value.
+        An option whose value comes from a variable, or differs between commands, makes its key unknown. The exception
+        is an existing text under a key that no check reads, such as a name, which keeps its value.
         """
         repository = self._repository
         files = [repository.path_of(part.file) for part in release.values if part.file.path]
@@ -263,18 +269,7 @@ class Charts:
         from archlint.importers.expanders.helm.rendering import Rendering
 
         layers = self._layers(release, chart)
-        values = layered(chart.values, layers)
-        given = self._cli_values_for(chart)
-        if not given or not self._repository.inventory.replacing_files:
-            values = self._with_set_options(
-                values, release, chart.name if chart.anchor else posixpath.basename(chart.path) or chart.name
-            )
-            if given:
-                values = layered(values, given)
-        image = values.at("image", "repository")
-        if image.text() == "nginx" and self._repository.pipelines.mention("image.repository="):
-            # `nginx` is the placeholder that `helm create` writes, and the pipeline replaces it.
-            values = layered(values, [placed({"image": {"repository": UNKNOWN_TEXT}}, image.origin)])
+        values = self._final_values(release, chart, layers)
         if chart.hides_values:  # its templates would take every value for absent
             inputs.append(_inputs(release, values))
             return list(map(as_guessed, objects_from(release.name, values, release.origin)))
@@ -282,18 +277,10 @@ class Charts:
         outcome = rendering.outcome()
         self.inputs.setdefault(chart.path, set()).update(rendering.inputs)
         objects = outcome.documents
-        if any(map(_GUARDS_WORKLOAD.search, outcome.lost)) or any(
-            part.is_mapping and part.value.is_open for part in layers
-        ):
-            for spec in (document["spec"] for document in objects if document["spec"]["template"].is_mapping):
-                spec.value.is_open = True  # its budget or autoscaler may be in what was not read
-        for document in objects:
-            name = document["metadata"]["name"].text() or ""
-            spec = document["spec"]
-            # An autoscaler that may exist makes the replica count unknown.
-            if spec["replicas"] and any(_SCALES.search(text) and name in text for text in outcome.undecided):
-                spec.value.put("replicas", spec["replicas"].with_value(UNKNOWN))
-        editable_values = layers if chart.anchor else [chart.values, *layers]
+        _mark_uncertain_scaling(objects, layers, outcome.lost, outcome.undecided)
+
+        is_packed = bool(chart.anchor)
+        editable_values = layers if is_packed else [chart.values, *layers]
         is_rendered = not (outcome.lost or outcome.misses_helper)
         inputs += (_inputs(release, absent.values, dependency=absent.key) for absent in rendering.absent)
         inputs.append(_with_templates(_inputs(release, values, is_rendered=is_rendered), chart, objects))
@@ -304,6 +291,8 @@ class Charts:
         if outcome.lost:
             unread = extent_of_values(editable_values) - extent_of_values(objects)
             self._repository.skip(Gap.in_lines(unread, *_why_not_rendered(chart), key=release.name))
+
+        # Where a library chart or a dependency is missing, guess its objects from the values.
         if outcome.lacks_library and not _has_serving_workload(objects):
             objects += map(as_guessed, objects_from(release.name, values, release.origin))
         objects += self._objects_of_missing_dependencies(
@@ -315,66 +304,89 @@ class Charts:
             self._repository.deploys(chart.path, CHART)
         return objects
 
+    def _final_values(self, release: Release, chart: Chart, layers: list[Part]) -> Part:
+        """Return a chart's defaults, overridden by the layers, then by pipelines' `--set`, then by `--values`."""
+        values = layered(chart.values, layers)
+        cli_values = self._cli_values_for(chart)
+        cli_replaces_production = cli_values and self._repository.inventory.replacing_files
+        if not cli_replaces_production:
+            is_packed = bool(chart.anchor)
+            folder_name = "" if is_packed else posixpath.basename(chart.path)
+            values = self._with_set_options(values, release, folder_name or chart.name)
+            if cli_values:
+                values = layered(values, cli_values)
+        image = values.at("image", "repository")
+        if image.text() == "nginx" and self._repository.pipelines.mention("image.repository="):
+            # `nginx` is the placeholder that `helm create` writes, and the pipeline replaces it.
+            values = layered(values, [placed({"image": {"repository": UNKNOWN_TEXT}}, image.origin)])
+        return values
+
     def _record_rendered_chart(self, chart: Chart, layers: list[Part], values: Part, objects: Iterable[Part]) -> None:
         """Record a chart's values and which of them its templates read, and mark its workloads with the release."""
         charts = self._repository.production.charts
-        release = f"{self._repository.shown(chart.path)}#{len(charts)}"
-        foreign_keys = frozenset({"global", *(dependency.key for dependency in chart.dependencies)})
-        read = paths_read(chart, [chart.values, *layers])
-        passed_on = set(paths_passed_on(chart, layers))
-        charts[release] = RenderedChart(chart.values, tuple(layers), values, read, passed_on, foreign_keys, is_off)
-        for document in (candidate for candidate in objects if candidate["kind"].text() in (*_SERVING, "CronJob")):
-            document.value.put(RELEASE, placed(release, document.origin))
+        release_id = f"{self._repository.shown(chart.path)}#{len(charts)}"
+        subchart_keys = frozenset({"global", *(dependency.key for dependency in chart.dependencies)})
+        read_by_templates = paths_read(chart, [chart.values, *layers])
+        read_by_dependencies = set(paths_passed_on(chart, layers))
+        charts[release_id] = RenderedChart(
+            chart.values, tuple(layers), values, read_by_templates, read_by_dependencies, subchart_keys, is_off
+        )
+        for document in objects:
+            if document["kind"].text() in (*_LONG_RUNNING_KINDS, "CronJob"):
+                document.value.put(RELEASE, placed(release_id, document.origin))
 
     def _objects_of_missing_dependencies(
         self, release: Release, dependencies: list[MissingDependency], *, is_wrapper: bool
     ) -> Iterator[Part]:
         """Yield the objects that are guessed from the values of the dependencies that are not in the repository."""
-        described = [
-            absent for absent in dependencies if absent.name not in CHARTS and workload_sections(absent.values)
+        applications = [
+            dependency
+            for dependency in dependencies
+            if dependency.name not in CHARTS and workload_sections(dependency.values)
         ]
-        for absent in dependencies:
-            declared = absent.declared
+        for dependency in dependencies:
+            declared = dependency.declared
             source = declared["repository"].text() or ""
             version = declared["version"].text() or ""
             subrelease = Release(
-                release.name, "", None, absent.name, (), declared.origin, source, version, prefix=absent.prefix
+                release.name, "", None, dependency.name, (), declared.origin, source, version, prefix=dependency.prefix
             )
             # The only application that a chart without workloads wraps gets the name of the release.
-            name = release.name if is_wrapper and len(described) == 1 else f"{release.name}-{absent.key}"
-            objects = self._guess_from_values(subrelease, name, absent.values, absent.path, absent.key)
-            yield from objects if absent.is_certain else map(as_undecided, objects)
+            name = release.name if is_wrapper and len(applications) == 1 else f"{release.name}-{dependency.key}"
+            objects = self._guess_from_values(subrelease, name, dependency.values, dependency.path, dependency.key)
+            yield from objects if dependency.is_certain else map(as_undecided, objects)
 
     def _guess_from_values(self, release: Release, name: str, values: Part, path: str, alias: str = "") -> list[Part]:
-        """Return the objects that are guessed from the values of a missing chart, and record the chart as unread."""
-        packed = release
+        """Return the objects that are guessed from the values of a missing chart, and record the chart as unread.
+
+        `alias` is the chart's key in its parent's values if it is a dependency, and otherwise "".
+        """
+        as_written = release
         release = release.unpacked()
+        is_archive = release is not as_written  # the chart is named like `redis-1.2.3.tgz`
         value_lines = extent_of_values(values.values())
         extent = value_lines | extent_of_declaration(release.origin) | extent_of_values(release.declared)
         reason = f"chart '{release.chart_name}' is not in the repository"
         advice = "run `helm dependency build`" if alias else PULL_ADVICE
         is_helper = is_auxiliary("chart", release.chart_name)
         gap = Gap(path, CHART, reason, advice, name=alias or name, is_auxiliary=is_helper)
-        if (known_objects := objects_of_known(release, alias or release.chart_name, values)) is not None:
-            if release is not packed:
-                for workload in known_objects:
-                    if workload["kind"].text() not in _SERVING:
-                        continue
-                    # These are the names that the workloads get if the archive's name isn't recognised.
-                    guessed = objects_from(name, values, release.origin)
-                    names = [
-                        document["metadata"]["name"] for document in guessed if document["kind"].text() in _SERVING
-                    ]
-                    workload.value.put(FORMER_NAMES, placed(names, release.origin))
-            unread = extent - (value_lines & extent_of_values(known_objects))  # the usual values are understood
-            self._repository.skip(gap.also_fed_by(unread))
+
+        known_objects = objects_of_known(release, alias or release.chart_name, values)
+        if known_objects is not None:
+            if is_archive:
+                _add_former_names(known_objects, name, values, release)
+            understood_lines = value_lines & extent_of_values(known_objects)
+            self._repository.skip(gap.also_fed_by(extent - understood_lines))
             return list(map(as_guessed, known_objects))
+
         values = with_withdrawn_image(release, values)
         objects = [*objects_from(name, values, release.origin), *objects_of_subcharts(release, values)]
-        if objects or release.chart_name != "common":
-            self._repository.skip(gap.also_fed_by(extent))
-            reason += ", so only its values were read" if objects else ""
-            self._repository.skip(replace(gap, reason=reason, fed_by=frozenset()))
+        if not objects and release.chart_name == "common":
+            return []  # a library chart, which deploys nothing itself
+        self._repository.skip(gap.also_fed_by(extent))
+        if objects:
+            reason += ", so only its values were read"
+        self._repository.skip(replace(gap, reason=reason, fed_by=frozenset()))
         return list(map(as_guessed, objects))
 
 
@@ -400,7 +412,9 @@ def _with_templates(inputs: Inputs, chart: Chart, objects: Iterable[Part]) -> In
 
 def _parse_set_value(text: str) -> object:
     """Return a text as `--set` reads it: a bool, None, an integer, or else the text."""
-    return _WORDS.get(text.lower(), int(text) if re.fullmatch(r"0|[1-9]\d{0,17}", text) else text)
+    if re.fullmatch(r"0|[1-9]\d{0,17}", text):
+        return int(text)
+    return _WORDS.get(text.lower(), text)
 
 
 def _names_secret(part: Part) -> bool:
@@ -411,13 +425,41 @@ def _names_secret(part: Part) -> bool:
 
 def _has_serving_workload(objects: Iterable[Part]) -> bool:
     """Return whether one of the objects is a Deployment, StatefulSet, DaemonSet or Rollout."""
-    return any(document["kind"].text() in _SERVING for document in objects)
+    return any(document["kind"].text() in _LONG_RUNNING_KINDS for document in objects)
+
+
+def _add_former_names(objects: list[Part], name: str, values: Part, release: Release) -> None:
+    """Mark each workload with the names that it would get if its chart's archive weren't recognised."""
+    for workload in objects:
+        if workload["kind"].text() in _LONG_RUNNING_KINDS:
+            guessed = objects_from(name, values, release.origin)
+            names = [
+                document["metadata"]["name"] for document in guessed if document["kind"].text() in _LONG_RUNNING_KINDS
+            ]
+            workload.value.put(FORMER_NAMES, placed(names, release.origin))
+
+
+def _mark_uncertain_scaling(
+    objects: list[Part], layers: list[Part], unread_templates: list[str], conditional_texts: list[str]
+) -> None:
+    """Mark the workloads that may have an autoscaler or disruption budget which wasn't rendered."""
+    may_be_in_template = any(map(_GUARDS_WORKLOAD.search, unread_templates))
+    if may_be_in_template or any(layer.is_mapping and layer.value.is_open for layer in layers):
+        for document in objects:
+            if document["spec"]["template"].is_mapping:
+                document["spec"].value.is_open = True  # what it leaves out now counts as unknown
+    for document in objects:
+        name = document["metadata"]["name"].text() or ""
+        spec = document["spec"]
+        # An autoscaler that may exist makes the replica count unknown.
+        if spec["replicas"] and any(_SCALES.search(text) and name in text for text in conditional_texts):
+            spec.value.put("replicas", spec["replicas"].with_value(UNKNOWN))
 
 
 def _has_workload_template(chart: Chart) -> bool:
     """Return whether a template of the chart has a Deployment, StatefulSet, DaemonSet or Rollout."""
     files = filter(None, map(chart.file, chart.templates))
-    return any(f"\nkind: {kind}" in file.text for file in files for kind in _SERVING)
+    return any(f"\nkind: {kind}" in file.text for file in files for kind in _LONG_RUNNING_KINDS)
 
 
 def _release_without_chart(files: list[ValuesFile]) -> Release:
@@ -441,7 +483,9 @@ def _is_temporary_hook(document: Part) -> bool:
     annotations = document["metadata"]["annotations"]
     kind = document["kind"].text()
     hook = annotations.first("helm.sh/hook", "argocd.argoproj.io/hook").text()
-    is_removed = kind in _SERVING and "hook-succeeded" in (annotations["helm.sh/hook-delete-policy"].text() or "")
+    is_removed = kind in _LONG_RUNNING_KINDS and "hook-succeeded" in (
+        annotations["helm.sh/hook-delete-policy"].text() or ""
+    )
     return hook is not None and ("test" in hook or kind in _RUN_ONCE or is_removed)
 
 

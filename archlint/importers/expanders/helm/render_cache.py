@@ -55,28 +55,32 @@ def cached_rendering(
         *(chart.metadata for chart in charts),
         *(placed(None, chart.anchor) for chart in charts if chart.anchor),
     ]
-    names = (
+    release_identity = (
         facts,
         [(chart.path, chart.names, chart.anchor is None) for chart in charts],
         [file.name for _, file in files if file],
     )
-    described = packer.described(parts)
-    key = memory.key((names, [(name, file and text_key(file.text)) for name, file in files], described))
+    serialised_values = packer.described(parts)
+    file_hashes = [(name, file and text_key(file.text)) for name, file in files]
+    release_key = memory.key((release_identity, file_hashes, serialised_values))
 
-    def texts(read: Sequence[str]) -> Iterator[str]:
+    def texts(requested_texts: Sequence[str]) -> Iterator[str]:
         """Yield all texts that a cache entry is made from, so that their words can be blanked on disk."""
-        yield str(names)
-        yield "\n".join(map(str, dict.fromkeys(fact for fact in described if isinstance(fact, str | int))))
+        yield str(release_identity)
+        yield "\n".join(map(str, dict.fromkeys(fact for fact in serialised_values if isinstance(fact, str | int))))
         yield from (file.text for _, file in files if file)
-        yield from read
+        yield from requested_texts
 
     # A lookup takes two steps: one entry lists the files that `.Files` read, and their contents key the result.
-    if (requested_files := memory.get(key, texts(()))) is not None:
-        read = [text_of(charts[index], name) for index, name in requested_files]
-        entry = memory.get(memory.key((key, requested_files, read)), texts(read))
+    requested_files = memory.get(release_key, texts(()))
+    if requested_files is not None:
+        requested_texts = [text_of(charts[index], name) for index, name in requested_files]
+        result_key = memory.key((release_key, requested_files, requested_texts))
+        entry = memory.get(result_key, texts(requested_texts))
         if entry is not None:
             work, documents, hidden, *other_fields = entry
-            if budget.repeat(*work):
+            fits_budget = budget.repeat(*work)
+            if fits_budget:
                 debug("cache: hit for a release of %s", charts[-1].path or ".")
                 return Outcome(packer.unpacked(documents), packer.unpacked(hidden), *other_fields)
     debug("cache: miss for a release of %s", charts[-1].path or ".")
@@ -85,13 +89,13 @@ def cached_rendering(
     with suppress(LookupError, ValueError):  # an origin that can't be packed, or a number too long for JSON
         if not outcome.is_cut_short:
             requested_files = [[charts.index(chart), name] for chart, name in outcome.files]
-            read = list(outcome.files.values())
+            requested_texts = list(outcome.files.values())
             memory.put(
-                memory.key((key, requested_files, read)),
+                memory.key((release_key, requested_files, requested_texts)),
                 _cache_entry(outcome, budget.work(budget_mark), packer),
-                texts(read),
+                texts(requested_texts),
             )
-            memory.put(key, requested_files, texts(()) if requested_files else None)
+            memory.put(release_key, requested_files, texts(()) if requested_files else None)
     return outcome
 
 

@@ -78,7 +78,7 @@ class Rendering:
         self._templates = templates
         self._repository = repository
         self._subchart_count = 0
-        self._reads_name = False
+        self._reads_template_name = False
         self._stops: dict[HelmStop, str] = {}
         """Each reason for which Helm would stop, with the first template that has it."""
         self._stops_in_secrets: set[HelmStop] = set()
@@ -97,36 +97,40 @@ class Rendering:
             return Outcome()
         instances = list(_innermost_first(self._root))
         release = self._release
-        memory = self._repository.memory
-        facts = (
+        disk_cache = self._repository.memory
+        cache_key_parts = (
             release.name,
             release.namespace,
-            self._is_exact,
+            self._has_all_inputs,
             [(instance.path, instance.is_certain) for instance in instances],
         )
         charts = [instance.chart for instance in instances]
         budget = self._templates.budget
         self.inputs.update(path for chart in charts for path in chart.inputs)
-        outcome = (
-            cached_rendering(memory, budget, charts, self._root.values, facts, self._rendered)
-            if memory
-            else self._rendered()
-        )
+        if disk_cache:
+            outcome = cached_rendering(disk_cache, budget, charts, self._root.values, cache_key_parts, self._rendered)
+        else:
+            outcome = self._rendered()
+        self._report_gaps(outcome)
+
+        documents = list(outcome.documents)
+        for instance in instances:
+            if instance.is_certain:
+                documents += _outdated_crds(instance.chart)
+        return replace(outcome, documents=documents)
+
+    def _report_gaps(self, outcome: Outcome) -> None:
+        """Report the unread templates, the missing secrets and the safeguards under unknown conditions."""
+        chart = self._root.chart
         for path, form, reason, advice, is_rejected in outcome.unread:
             self._repository.skip(Gap(path, form, reason, advice, is_rejected=is_rejected))
         for name, reason in outcome.secrets:
-            gap = Gap(
-                self._root.chart.path, "Helm value", reason, VALUES_ADVICE, name=name, is_rejected=True, is_secret=True
-            )
+            gap = Gap(chart.path, "Helm value", reason, VALUES_ADVICE, name=name, is_rejected=True, is_secret=True)
             self._repository.skip(gap)
         if outcome.hidden:
             lines = frozenset().union(*(extent_of_block(part.origin) for part in outcome.hidden))
             reason = "an unknown value decides whether the chart uses these lines"
-            self._repository.skip(Gap.in_lines(lines, reason, VALUES_ADVICE, key=f"{self._root.chart.name} conditions"))
-        definitions = (
-            document for instance in instances if instance.is_certain for document in _outdated_crds(instance.chart)
-        )
-        return replace(outcome, documents=[*outcome.documents, *definitions])
+            self._repository.skip(Gap.in_lines(lines, reason, VALUES_ADVICE, key=f"{chart.name} conditions"))
 
     def _rendered(self) -> Outcome:
         """Render the templates of the chart and all its subcharts, and return the outcome."""
@@ -139,6 +143,7 @@ class Rendering:
             objects = [document for documents in rendered for document in documents]
             mark_rendered_workloads(objects, instance.chart.name, instance.values, _prefix_of_values(instance.path))
             objects_by_template += rendered
+        # Helm loads templates in reverse path order, so undo that for the output.
         self._outcome.documents = [document for documents in reversed(objects_by_template) for document in documents]
         self._record_stops()
         return self._outcome
@@ -162,11 +167,15 @@ class Rendering:
         # Its template renders nothing but Secrets.
         if stop in self._stops_in_secrets:
             return bool(stop.key or stop.message)
-        return is_secret_or_release(stop.key) if stop.key else is_auxiliary("message", stop.message)
+        if stop.key:
+            return is_secret_or_release(stop.key)
+        # A call of `fail` names no key, so only its message shows what is missing.
+        return is_auxiliary("message", stop.message)
 
     def _record_unread_template(
         self, chart: Chart, name: str, reason: str, advice: str = RENDER_ADVICE, *, is_rejected: bool = False
     ) -> None:
+        """Record a template as unread, and keep its name and text so that callers can tell what may be missing."""
         file = chart.file(name)
         self._outcome.lost.append(f"{name}\n{file.text if file else ''}")
         self._outcome.unread.append((chart.path_of(name), TEMPLATE, reason, advice, is_rejected))
@@ -180,10 +189,10 @@ class Rendering:
             key = dependency.key
             dependency_chart = dependency.chart
             empty = placed({}, dependency.declared.origin)
-            subchart_values = layered(
-                dependency_chart.values if dependency_chart else empty,
-                [values[key], _nested_under(values["global"], "global")],
-            )
+            defaults = dependency_chart.values if dependency_chart else empty
+            subchart_values = layered(defaults, [values[key], _nested_under(values["global"], "global")])
+
+            # A condition such as `redis.enabled` also sees the subchart's defaults. None means that it is unknown.
             is_enabled = self._is_enabled(dependency.declared, layered(values, [_nested_under(subchart_values, key)]))
             if is_enabled is False or dependency_chart in ancestors:
                 continue
@@ -192,11 +201,8 @@ class Rendering:
                 self._repository.skip(Gap(ancestors[0].path, CHART, "it has too many subcharts", RENDER_ADVICE))
                 break
             if dependency_chart is None:
-                subchart_values = (
-                    values[key].with_value(subchart_values.value)
-                    if values[key]
-                    else empty.with_value(subchart_values.value)
-                )
+                written_at = values[key] or empty
+                subchart_values = written_at.with_value(subchart_values.value)
                 self.absent.append(
                     MissingDependency(
                         path=chart.path_of("Chart.yaml"),
@@ -215,7 +221,8 @@ class Rendering:
             subcharts.append(subchart if is_enabled else _as_uncertain(subchart))
             values = layered(values, [_nested_under(subchart.values, key)])
             # The parent's own values override those from `import-values`.
-            values = layered(layered(empty, _imported_values(dependency.declared, subchart.values)), [values])
+            imported = layered(empty, _imported_values(dependency.declared, subchart.values))
+            values = layered(imported, [values])
         return ChartInstance(chart, name, path, values, tuple(subcharts))
 
     def _is_enabled(self, declared: Part, values: Part) -> bool | None:
@@ -244,7 +251,8 @@ class Rendering:
         # Subcharts come first, so that a definition of their parent replaces theirs.
         for subchart in instance.subcharts:
             contexts = list(self._contexts(subchart, values[subchart.name]))
-            subcharts[subchart.name] = contexts[-1][1]
+            _, subchart_context = contexts[-1]
+            subcharts[subchart.name] = subchart_context
             yield from contexts
         yield (
             instance,
@@ -272,7 +280,7 @@ class Rendering:
             if (template := self._parsed(instance.chart, name)) is None:
                 continue
             assert template.body is not None
-            self._reads_name |= template.reads_name
+            self._reads_template_name |= template.reads_name
             self._definitions.update(template.definitions)
             self._definitions[f"{instance.path}/{name}"] = template.body
             if not (posixpath.basename(name).startswith("_") or instance.chart.is_library):
@@ -302,7 +310,9 @@ class Rendering:
         assert file is not None
         start = placed(None, chart.anchor or Origin(file, 0, 0))
         includes.context["Template"] = {"Name": f"{instance.path}/{name}", "BasePath": f"{instance.path}/templates"}
-        interpreter = Interpreter(self._templates, self._definitions, start, None if self._reads_name else includes)
+        # `.Template` differs between files, so helpers that read it can't share cached output.
+        shared_includes = None if self._reads_template_name else includes
+        interpreter = Interpreter(self._templates, self._definitions, start, shared_includes)
         self._templates.budget.next_template()
         try:
             text = interpreter.render(body, includes.context)
@@ -312,35 +322,45 @@ class Rendering:
             self._outcome.is_cut_short = True
             return []
         documents = [document for document in output.documents if document.is_mapping]
-        is_lost = output.has_unknown_document or any(document["kind"].text() is None for document in documents)
         self._outcome.hidden += (part.with_value(None) for part in interpreter.hidden)
         self._outcome.misses_helper |= interpreter.misses_helper
-        if interpreter.misses_helper and (is_lost or output.fault):
+        self._record_failure(chart, name, interpreter, text, output, documents)
+
+        # If the subchart itself may be disabled, all its output is conditional.
+        conditional_texts = interpreter.guessed if instance.is_certain else [str(text)]
+        if any(map(_CHANGES_OTHERS.search, conditional_texts)):
+            self._record_unread_template(
+                chart, name, "the objects it renders depend on an unknown value", VALUES_ADVICE
+            )
+            self._outcome.undecided += conditional_texts
+        return [
+            marked for document in documents if (marked := _with_certainty(document, conditional_texts)) is not None
+        ]
+
+    def _record_failure(
+        self, chart: Chart, name: str, interpreter: Interpreter, text: str, output: Output, documents: list[Part]
+    ) -> None:
+        """Record why a rendered template is unusable, if it is: a missing helper, invalid YAML or a Helm error."""
+        lacks_objects = output.has_unknown_document or any(document["kind"].text() is None for document in documents)
+        if interpreter.misses_helper and (lacks_objects or output.fault):
             self._outcome.lacks_library = True
-            self._record_unread_template(
-                chart, name, "it uses an undefined helper template", is_rejected=self._is_exact
-            )
+            reason = "it uses an undefined helper template"
+            self._record_unread_template(chart, name, reason, is_rejected=self._has_all_inputs)
         elif output.fault or output.has_unknown_document:
-            is_rejected = self._is_exact and not output.has_unknown_document and UNKNOWN_TEXT not in text
-            reason = f"it doesn't render to valid YAML with these values{f' ({output.fault})' if is_rejected else ''}"
-            self._record_unread_template(
-                chart, name, reason, "" if is_rejected else RENDER_ADVICE, is_rejected=is_rejected
-            )
-        elif interpreter.stops and self._is_exact:
+            helm_fails_too = self._has_all_inputs and not output.has_unknown_document and UNKNOWN_TEXT not in text
+            reason = "it doesn't render to valid YAML with these values"
+            if helm_fails_too:
+                self._record_unread_template(chart, name, f"{reason} ({output.fault})", advice="", is_rejected=True)
+            else:
+                self._record_unread_template(chart, name, reason, RENDER_ADVICE)
+        elif interpreter.stops and self._has_all_inputs:
             for stop in interpreter.stops:
                 self._stops.setdefault(stop, name)
             if {document["kind"].text() for document in documents} == {"Secret"}:
                 self._stops_in_secrets.update(interpreter.stops)
-        guessed = interpreter.guessed if instance.is_certain else [str(text)]
-        if any(map(_CHANGES_OTHERS.search, guessed)):
-            self._record_unread_template(
-                chart, name, "the objects it renders depend on an unknown value", VALUES_ADVICE
-            )
-            self._outcome.undecided += guessed
-        return [certain for document in documents if (certain := _with_certainty(document, guessed)) is not None]
 
     @property
-    def _is_exact(self) -> bool:
+    def _has_all_inputs(self) -> bool:
         """Return whether archlint has all the values and helpers that Helm has, so Helm would fail where it does."""
         if self.absent or self._outcome.lost or any(part.is_unknown for part in self._release.values):
             return False
@@ -366,23 +386,27 @@ def _outdated_crds(chart: Chart) -> Iterator[Part]:
     # Helm installs the files of `crds/` as they are. They are long, so only those with the old version are parsed.
     for file in (chart.file(name) for name in names if not chart.is_helmignored(name)):
         with suppress(SourceError):
-            if file and OLD_DEFINITION in file.text:
-                for document in file.documents:
-                    if document["apiVersion"].text() == OLD_DEFINITION:
-                        kind = document["kind"].text()
-                        name = document.at("metadata", "name").text()
-                        head = {"apiVersion": OLD_DEFINITION, "kind": kind, "metadata": {"name": name}}
-                        yield placed(head, chart.anchor or document["apiVersion"].origin)
+            if not file or OLD_DEFINITION not in file.text:
+                continue
+            for document in file.documents:
+                if document["apiVersion"].text() != OLD_DEFINITION:
+                    continue
+                kind = document["kind"].text()
+                name = document.at("metadata", "name").text()
+                stub = {"apiVersion": OLD_DEFINITION, "kind": kind, "metadata": {"name": name}}
+                yield placed(stub, chart.anchor or document["apiVersion"].origin)
 
 
 def _with_certainty(document: Part, guessed: list[str]) -> Part | None:
-    """Return an object, marked as undecided if it was printed under an unknown condition.
+    """Return an object, marked as undecided if it is in the `guessed` texts, printed under unknown conditions.
 
-    Such an object is dropped, and None returned, if it would change the verdict on a workload.
+    If such an object is an autoscaler, disruption budget or route, return None, because it would change the findings on
+    a workload.
     """
     kind = document["kind"].text() or ""
     name = document["metadata"]["name"].text() or UNKNOWN_TEXT
-    if not any(kind in text and name in text for text in guessed):
+    is_conditional = any(kind in text and name in text for text in guessed)
+    if not is_conditional:
         return document
     return None if _CHANGES_OTHERS.search(f"kind: {kind}") else as_undecided(document)
 
@@ -417,6 +441,7 @@ def _nested_under(part: Part, *keys: str) -> Part:
 def _imported_values(declared: Part, values: Part) -> Iterator[Part]:
     """Yield the values that `import-values` copies from a subchart, each at its path in the parent."""
     for entry in declared["import-values"].each():
+        # An entry is `{child: a.b, parent: c}`, or a plain name that copies `exports.NAME` to the top level.
         child = entry["child"].text() or f"exports.{entry.text()}"
         parent = (entry["parent"].text() or "").split(".", MAX_SUBCHART_DEPTH)
         yield _nested_under(values.at(*child.split(".")), *filter(None, parent))

@@ -146,6 +146,7 @@ def traced(part: Part) -> Any:
     elif isinstance(value, list):
         result = Row(map(traced, part.each()))
     elif isinstance(value, str):
+        # A name override is part of every object's name, so it isn't a useful origin for any of them.
         if part.name in _RENAMING:
             return value
         result = Text(value)

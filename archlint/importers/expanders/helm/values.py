@@ -27,7 +27,10 @@ def size_of(file: SourceFile) -> int:
 
     In a large file, comments do not count.
     """
-    return sum(map(_COMMENT.sub("", file.text).count, "\n,")) if len(file.text) > 10_000 else file.text.count("\n")
+    if len(file.text) <= 10_000:
+        return file.text.count("\n")
+    text = _COMMENT.sub("", file.text)
+    return text.count("\n") + text.count(",")  # commas separate the entries of `[a, b]` and `{a: 1, b: 2}`
 
 
 def mapping_in(file: SourceFile) -> Part:
@@ -91,7 +94,8 @@ def as_helm_reads(part: Part) -> object:
         return UNKNOWN if None in value.values() else value
     if isinstance(value, str) and (value in _WORDS_OF_YAML_1_1 or _GROUPED_DIGITS.fullmatch(value)):
         origin = part.value_origin
-        if origin.file.text[origin.start : origin.end] == value:
+        is_unquoted = origin.file.text[origin.start : origin.end] == value
+        if is_unquoted:
             return _WORDS_OF_YAML_1_1[value] if value.isalpha() else int(value.replace("_", ""))
     return value
 

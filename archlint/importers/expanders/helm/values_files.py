@@ -21,8 +21,8 @@ from archlint.records import dataclass
 
 _USED_KEY = re.compile(r"\.Values\.(\w+)")
 _GENERIC_WORDS = word_set("path of values")
-_SHARED = word_set("shared values")
-_ADDED = word_set("added values")
+_SHARED_FILE_WORDS = word_set("shared values")
+_ADD_ON_FILE_WORDS = word_set("added values")
 _CHART_FOLDERS = ("templates", "charts", "crds", "ci", "files")
 _NO_VALUES = ("Chart.yaml", "requirements.yaml", "kustomization.yaml", "kustomization.yml")
 _LEVELS_UP = 3
@@ -68,11 +68,11 @@ class ValuesFiles:
         """
         files = list(self.files_of(chart))
         self._repository.claim(file.path for file in files)
-        files_by_subject: dict[tuple[str, ...], list[ValuesFile]] = {}
+        candidates_by_release: dict[tuple[str, ...], list[ValuesFile]] = {}
         for file in files:
             if not (file.is_shared or file.is_added):
-                files_by_subject.setdefault(file.subject, []).append(file)
-        chosen = [main for group in files_by_subject.values() if (main := self._choose(group))]
+                candidates_by_release.setdefault(file.subject, []).append(file)
+        chosen = [main for group in candidates_by_release.values() if (main := self._choose(group))]
         if not chosen and has_given:
             return {"": self._layers(None, files)}
         if not chosen and (placeholder := self._unreadable_wanted_file(chart)) is not None:
@@ -80,34 +80,42 @@ class ValuesFiles:
         # A chart without defaults needs a values file, even if none is named for this environment.
         if not chosen and not chart.values.value:
             chosen = [main] if (main := self._choose(files, or_any=True)) else []
-        is_stated = self._repository.is_stated
-        rank = self._repository.wanted.rank
-        chosen.sort(key=lambda file: (not is_stated(file.path), bool(file.subject), rank(file.path)))
-        chosen.sort(key=lambda file: not self._repository.is_of_chosen_production(file.path))
-        mains = {
-            ReleaseValues(main.path, VALUES, _identity(main.values), subject=main.subject): main for main in chosen
-        }
-        rejected = self._repository.rejected_among(mains)
-        main_files = [main for release, main in mains.items() if release not in rejected]
+        main_files = self._one_file_per_release(chosen)
         if not main_files:
-            self._report_defaults(chart, [file for group in files_by_subject.values() for file in group])
+            self._report_defaults(chart, [file for group in candidates_by_release.values() for file in group])
             return {"": self._layers(None, files)}
         is_alone = len(main_files) == 1
         return {"" if is_alone else "-".join(main.subject): self._layers(main, files) for main in main_files}
 
+    def _one_file_per_release(self, files: list[ValuesFile]) -> list[ValuesFile]:
+        """Return the main files, best first, without those that selection rejects as copies of another release."""
+        is_configured = self._repository.is_stated
+        rank = self._repository.wanted.rank
+        # The second sort takes priority, and the first breaks its ties.
+        ranked = sorted(files, key=lambda file: (not is_configured(file.path), bool(file.subject), rank(file.path)))
+        ranked.sort(key=lambda file: not self._repository.is_of_chosen_production(file.path))
+        by_release = {
+            ReleaseValues(file.path, VALUES, _identity(file.values), subject=file.subject): file for file in ranked
+        }
+        rejected = self._repository.rejected_among(by_release)
+        return [file for release, file in by_release.items() if release not in rejected]
+
     def without_chart(self) -> Iterator[list[ValuesFile]]:
         """Yield the wanted environment's values files for each chart that is elsewhere, lowest priority first."""
-        groups: dict[tuple[str, ...], list[ValuesFile]] = {}
+        files_by_release: dict[tuple[str, ...], list[ValuesFile]] = {}
         for path in self._paths:
-            is_free = self._may_be_values(path) and self._is_free(path) and self._chart_folder_of(path) is None
-            if is_free and self._repository.keeps(LooseValues(path, VALUES)) and (file := self._read(path, "", ())):
-                groups.setdefault(file.subject, []).append(file)
-        for subject, files in groups.items():
+            is_unowned = self._may_be_values(path) and self._is_free(path) and self._chart_folder_of(path) is None
+            if not is_unowned or not self._repository.keeps(LooseValues(path, VALUES)):
+                continue
+            if file := self._read(path, folder="", names=()):
+                files_by_release.setdefault(file.subject, []).append(file)
+        for release_words, files in files_by_release.items():
             main_files = [file for file in files if not (file.is_shared or file.is_added)]
             if not any(_describes_workload(file.values) for file in files):
                 continue
             if main := self._choose(main_files, or_any=len(main_files) == 1):
-                general_files = groups.get((), []) if subject else []
+                # Files whose path names no release apply to every release.
+                general_files = files_by_release.get((), []) if release_words else []
                 yield self._layers(main, [*files, *general_files])
 
     def fit(self, chart: Chart, values: Part) -> float:
@@ -131,9 +139,14 @@ class ValuesFiles:
 
     def _report_defaults(self, chart: Chart, unchosen: Sequence[ValuesFile]) -> None:
         """Report to selection that a chart has only its defaults, with the values files that were not chosen."""
-        names = [posixpath.basename(file.path) for file in unchosen if self._chart_folder_of(file.path) == chart.path]
-        elsewhere = [name for folder, name in self._files_in_charts if folder != chart.path] if names else []
-        self._repository.rejected_among([BareChart(chart.path, CHART, names, elsewhere)])
+        unchosen_names = [
+            posixpath.basename(file.path) for file in unchosen if self._chart_folder_of(file.path) == chart.path
+        ]
+        names_in_other_charts = (
+            [name for folder, name in self._files_in_charts if folder != chart.path] if unchosen_names else []
+        )
+        # No result is needed: running the selection rules records any doubt about using the defaults.
+        self._repository.rejected_among([BareChart(chart.path, CHART, unchosen_names, names_in_other_charts)])
 
     @cached_property
     def _files_in_charts(self) -> list[tuple[str, str]]:
@@ -153,7 +166,7 @@ class ValuesFiles:
             if not candidate.endswith((".yaml", ".yml")):
                 continue
             words = _words_of_path(candidate[len(parent) :])
-            if "values" not in words or not _ADDED.isdisjoint(words):
+            if "values" not in words or not _ADD_ON_FILE_WORDS.isdisjoint(words):
                 continue
             values = self._loader.values(candidate)
             if values is None or values["sops"]:
@@ -164,7 +177,10 @@ class ValuesFiles:
         return ValuesFile(path, hidden_layer(chart.values), (), is_shared=False, is_added=False)
 
     def _choose(self, files: Sequence[ValuesFile], *, or_any: bool = False) -> ValuesFile | None:
-        """Return the file that selection chooses for the wanted environment, or None."""
+        """Return the file that selection chooses for the wanted environment, or None.
+
+        With `or_any`, fall back to a file not named for that environment, unless its contents select another one.
+        """
         by_path = {file.path: file for file in files if not or_any or self._may_be_for_production(file)}
         return by_path.get(self._repository.choose(by_path, or_any=or_any) or "")
 
@@ -181,20 +197,20 @@ class ValuesFiles:
 
         The order is: shared by all environments, shared by this one's regions, the main file, and additions to it.
         """
-        label = read_path(main.path).label if main else None
+        main_environment = read_path(main.path).label if main else None
         for_all_environments = []
         for_this_environment = []
         for file in files:
-            file_label = read_path(file.path).label
+            environment = read_path(file.path).label
             is_wanted = self._repository.wanted.matches(file.path)
-            if file is main or file.subject not in ((), main.subject if main else ()):
+            is_for_other_release = file.subject and (main is None or file.subject != main.subject)
+            if file is main or is_for_other_release:
                 continue
-            if file_label is None and (
-                file.is_shared or (main and "values" in words_of(posixpath.basename(file.path)))
-            ):
-                for_all_environments.append(file)
-            elif file_label and is_wanted and (label is None or label.name.startswith(file_label.name)):
-                for_this_environment.append(file)
+            if environment is None:
+                if file.is_shared or (main and "values" in words_of(posixpath.basename(file.path))):
+                    for_all_environments.append(file)
+            elif is_wanted and (main_environment is None or main_environment.name.startswith(environment.name)):
+                for_this_environment.append(file)  # such as `prod` for `prod-eu`
         layers = []
         for group in (for_all_environments, for_this_environment):
             layers += sorted(group, key=lambda file: (not file.is_shared, bool(file.subject), file.path))
@@ -233,16 +249,18 @@ class ValuesFiles:
         The result is None if the file is not for any chart.
         """
         words = _words_of_path(path)
-        is_stated = self._repository.is_stated(path)
-        if not (read_path(path).label or "values" in words or _SHARED.intersection(words) or is_stated):
+        is_configured = self._repository.is_stated(path)
+        looks_like_values = read_path(path).label or "values" in words or _SHARED_FILE_WORDS.intersection(words)
+        if not looks_like_values and not is_configured:
             return None
         chart_folder = self._chart_folder_of(path)
         relative = path[len(chart_folder or "") :].lstrip("/")
+        # A chart's own defaults, templates and subcharts aren't overrides.
         if chart_folder is not None and (relative == "values.yaml" or relative.partition("/")[0] in _CHART_FOLDERS):
             return None
-        has_other_purpose = purpose_of(relative) and not self._repository.lies_in_stated(path)
+        is_test_or_example = purpose_of(relative) and not self._repository.lies_in_stated(path)
         is_taken = not self._is_free(path) and chart_folder is None
-        if is_taken or has_other_purpose:
+        if is_taken or is_test_or_example:
             return None
         values = self._values(path)
         if values is None:
@@ -251,6 +269,10 @@ class ValuesFiles:
         if chart_folder or (chart_folder == "" and "values" in words):
             chart = self._loader.chart(chart_folder)
             return chart if chart and (relative.startswith("values") or self.fit(chart, values) >= 0.5) else None
+        return self._best_fitting_chart(path, values, words)
+
+    def _best_fitting_chart(self, path: str, values: Part, words: Sequence[str]) -> Chart | None:
+        """Return the closest chart that knows enough of a file's keys. If the path names charts, only those count."""
         named_charts = [
             chart for chart in self._charts if any(_contains_sequence(words, name) for name in _names_of(chart))
         ]
@@ -275,7 +297,10 @@ class ValuesFiles:
         """Return whether a file looks like Helm values: by its name, or by the `replicaCount` of `helm create`."""
         if not {"values", "helm"}.isdisjoint(_words_of_path(path)):
             return True
-        file = self._repository.file(path) if read_path(path).label else None
+        has_environment_in_path = bool(read_path(path).label)
+        if not has_environment_in_path:
+            return False
+        file = self._repository.file(path)
         return file is not None and "\nreplicaCount:" in f"\n{file.text}"
 
     def _is_free(self, path: str) -> bool:
@@ -291,10 +316,19 @@ class ValuesFiles:
         """Return a values file with what its path below `folder` says, or None. `names` are the chart's names."""
         if (values := self._values(path)) is None:
             return None
-        words = [word for step in read_path(path[len(folder) :].lstrip("/")).rest for word in step]
-        ignored_words = _GENERIC_WORDS.union(_SHARED, _ADDED, *names)
+        relative_path = path[len(folder) :].lstrip("/")
+        steps_without_environment = read_path(relative_path).rest
+        words = [word for step in steps_without_environment for word in step]
+        ignored_words = _GENERIC_WORDS.union(_SHARED_FILE_WORDS, _ADD_ON_FILE_WORDS, *names)
+        # What remains may name a release: `api` for `envs/prod/api.yaml`.
         subject = tuple(dict.fromkeys(word for word in words if word not in ignored_words))
-        return ValuesFile(path, values, subject, not _SHARED.isdisjoint(words), not _ADDED.isdisjoint(words))
+        return ValuesFile(
+            path,
+            values,
+            subject,
+            is_shared=not _SHARED_FILE_WORDS.isdisjoint(words),
+            is_added=not _ADD_ON_FILE_WORDS.isdisjoint(words),
+        )
 
 
 def _names_of(chart: Chart) -> tuple[tuple[str, ...], ...]:
@@ -320,6 +354,7 @@ def _known_keys(chart: Chart, ancestors: tuple[Chart, ...]) -> Iterator[str]:
             yield from _USED_KEY.findall(file.text)
     for dependency in chart.dependencies:
         yield dependency.key
+        # A library's templates read its parent's values. Only direct dependencies are followed.
         if dependency.chart and dependency.chart.is_library and not ancestors:
             yield from _known_keys(dependency.chart, (chart,))
 

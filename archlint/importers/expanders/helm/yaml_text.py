@@ -38,6 +38,7 @@ def _lines(value: object, lead: str, indent: str, place: Part | None) -> Iterato
             else:
                 yield from _lines(child, f"{start} ", f"{indent}  ", entry_place)
             lead = indent
+        # One unknown line stands for any further keys of an open mapping.
         if isinstance(value, Table) and value.is_open:
             yield text_at(f"{indent}{UNKNOWN_TEXT}\n", place)
     elif isinstance(value, list) and value:
@@ -45,7 +46,8 @@ def _lines(value: object, lead: str, indent: str, place: Part | None) -> Iterato
             yield from _lines(child, f"{lead}- ", f"{indent}  ", place_of(child))
             lead = indent
     elif isinstance(value, str) and _is_block(value):
-        yield text_at(f"{lead}|{'' if value[-1] == chr(10) else '-'}\n", place)
+        block_header = "|" if value.endswith("\n") else "|-"
+        yield text_at(f"{lead}{block_header}\n", place)
         for line in value.removesuffix("\n").split("\n"):
             yield text_at(f"{indent or '  '}{line}\n", place)
     else:

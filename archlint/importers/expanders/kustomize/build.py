@@ -78,9 +78,9 @@ class Build:
     def _record_patch_of_unread_object(self, patch: Part) -> None:
         """Record the lines of a patch as input of each remote base and plugin of the build."""
         # The effect of a patch on an object that was not read is not known.
-        parts = {(gap.path, gap.key): gap for gap in self.gaps if gap.form in (REMOTE_BASE, PLUGIN)}
-        for unread in parts.values():
-            self.gaps[replace(unread, fed_by=extent_of_values([patch]))] = None
+        distinct_gaps = {(gap.path, gap.key): gap for gap in self.gaps if gap.form in (REMOTE_BASE, PLUGIN)}
+        for gap_of_unread_part in distinct_gaps.values():
+            self.gaps[replace(gap_of_unread_part, fed_by=extent_of_values([patch]))] = None
 
     def doubt(self, *, replicas: bool) -> None:
         """Mark the fields that workloads leave out as unknown, after a change that could not be read.
@@ -102,13 +102,17 @@ class Build:
         if target.is_mapping:
             chosen = [resource for resource in self.resources if resource.is_target(target)]
         else:
-            chosen = list(filter(None, [named_like(patch, self.resources)]))
+            named = named_like(patch, self.resources)
+            chosen = [named] if named else []
+        # The target may be in a base that wasn't read.
         if not chosen and self.is_partial:
             self._record_patch_of_unread_object(patch)
             chosen = self._assume_target(patch, target)
         patched = {resource: self._patched(resource, patch, entry["options"]) for resource in chosen}
+        # An object that the patch deletes maps to None.
         self.resources = [survivor for resource in self.resources if (survivor := patched.get(resource, resource))]
-        if patch.is_list and any(misses_path(resource.part, patch) for resource in chosen):
+        is_json_patch = patch.is_list
+        if is_json_patch and any(misses_path(resource.part, patch) for resource in chosen):
             return False
         # A `target` selector may match nothing without an error.
         return bool(chosen) or target.is_mapping
@@ -142,12 +146,15 @@ class Build:
     def _assume_target(self, patch: Part, target: Part) -> list[Resource]:
         """Add the unread object that a patch targets, and return it in a list; empty if it is not identified."""
         kind, identity = (target["kind"], target) if target.is_mapping else (patch["kind"], patch["metadata"])
+        # A regular expression doesn't identify a single object.
         if not (is_plain(kind.text()) and is_plain(identity["name"].text())):
             return []
         group = target["group"].text()
-        if not (group or patch["apiVersion"].text() or kind.text() in _GROUPS):
-            return []
-        version = patch["apiVersion"].text() or (group and f"{group}/{target['version'].text() or 'v1'}")
+        version = patch["apiVersion"].text()
+        if not version and group:
+            version = f"{group}/{target['version'].text() or 'v1'}"
+        if not version and kind.text() not in _GROUPS:
+            return []  # a custom resource whose API group is unknown
         return [self.assume(kind.text() or "", identity["name"], identity["namespace"], version)]
 
 

@@ -53,7 +53,10 @@ class Builder:
         return _finish(self.gathered(path))
 
     def gathered(self, path: str) -> Build:
-        """Return a copy of the build of a file or folder as a base for another kustomization, with `vars` unfilled."""
+        """Return a copy of the build of a file or folder as a base for another kustomization, with `vars` unfilled.
+
+        `is_exact` is cleared if the objects may differ from Kustomize's: the file is excluded, or has placeholders.
+        """
         if path not in self._built:
             build = Build(paths={path: None})
             if not self._repository.is_file(path) and self.kustomization(path):

@@ -56,17 +56,24 @@ def changed(part: Part, steps: Sequence[str], change: Change, *, create: bool = 
     if part.is_list or step.startswith("["):
         items = list(part.each())
         if create and "=" in step and not any(_selects(step, item) for item in items):
-            key, _, value = step[1:-1].partition("=")
-            if part.is_unknown:
-                items.append(part.with_value(UNKNOWN))
-            items.append(with_entries(part, [(key, part.with_value(value))], is_open=part.is_unknown))
+            items += _items_to_create(part, step)
         new = [changed(item, rest, change, create=create) if _selects(step, item) else item for item in items]
         return with_items(part, new) if new else part
-    if (step.isdecimal() or step == "*") and not part.is_mapping:
+    is_list_step = step.isdecimal() or step == "*"
+    if is_list_step and not part.is_mapping:
         return part
     if not create and (not part.is_mapping or step not in part.value):
         return part
     return with_entry(part, step, changed(part[step], rest, change, create=create))
+
+
+def _items_to_create(list_part: Part, selector: str) -> list[Part]:
+    """Return the items to append to a list so that a `[key=value]` selector matches one."""
+    key, _, value = selector[1:-1].partition("=")
+    new_item = with_entries(list_part, [(key, list_part.with_value(value))], is_open=list_part.is_unknown)
+    if list_part.is_unknown:  # one unknown item stands for what the list already has
+        return [list_part.with_value(UNKNOWN), new_item]
+    return [new_item]
 
 
 def put(part: Part, path: str, value: Part, *, create: bool = True) -> Part:

@@ -92,6 +92,7 @@ class KustomizationLayer:
         for key in filter(spec.__getitem__, _NOT_READ):
             self._add_gap(f"archlint doesn't support `{key}`", BUILD_ADVICE)
         self.apply(spec)
+        # An unknown key may have been meant to change any workload.
         if unknown_keys:
             self._build.doubt(replicas=True)
         if self._build.is_exact and (duplicate := self._build.twin()):
@@ -102,7 +103,9 @@ class KustomizationLayer:
     def apply(self, spec: Part) -> None:
         """Collect the resources of a kustomization into the build, then run its transformers."""
         self._collect_resources(spec)
-        self._spend(_STEPS_OF_AN_OBJECT * max(0, len(self._build.resources) - _USUAL_OBJECTS))
+        # Transformers walk every object, which is only charged for unusually large builds.
+        excess_objects = max(0, len(self._build.resources) - _USUAL_OBJECTS)
+        self._spend(_STEPS_OF_AN_OBJECT * excess_objects)
         self._transform(spec)
 
     def _collect_resources(self, spec: Part) -> None:
@@ -112,6 +115,7 @@ class KustomizationLayer:
             if (path := self._local_path(entry)) is not None:
                 build.include(self._builder.gathered(path))
             elif _INGRESS_NGINX.search(entry.text() or ""):
+                # Remote bases aren't fetched, but this one is known to install an ingress controller.
                 build.resources.append(_ingress_nginx(entry))
         self._load_configurations(spec)
         for kind, key in (("ConfigMap", "configMapGenerator"), ("Secret", "secretGenerator")):
@@ -122,6 +126,7 @@ class KustomizationLayer:
         self._run_plug_ins(spec, "generators")
         for entry in self._list_entries(spec, "components"):
             if (path := self._local_path(entry)) is None:
+                # An unread component may patch any workload, so the fields that they leave out become unknown.
                 build.doubt(replicas=False)
             elif self._repository.allows(path):
                 self._builder.enter(build, path)
@@ -274,17 +279,19 @@ class KustomizationLayer:
         return self._documents(entry, entry if is_inline else entry.with_value(None))
 
     def _apply_patches(self, spec: Part, *keys: str) -> None:
+        """Apply the patches listed under these keys, and report those whose target doesn't exist."""
         for entry in self._list_entries(spec, *keys):
             # An item is either a mapping with `path` or `patch`, or the patch itself, inline or as a file name.
             is_entry = entry.is_mapping and not entry["kind"].text()
-            inline = entry["patch"] or entry["jsonOp"]
-            for patch in self._documents(entry["path"], inline) if is_entry else self._inline_or_file_documents(entry):
+            if is_entry:
+                patches = self._documents(entry["path"], inline=entry["patch"] or entry["jsonOp"])
+            else:
+                patches = self._inline_or_file_documents(entry)
+            for patch in patches:
                 if not self._build.patch(patch, entry):
-                    line = entry.origin.place.line
-                    self._report_missing_target(
-                        patch, f"the patch on line {line} targets a path or object that doesn't exist"
-                    )
-            if _has_variable(entry["target"]):
+                    reason = f"the patch on line {entry.origin.place.line} targets a path or object that doesn't exist"
+                    self._report_missing_target(patch, reason)
+            if _has_variable(entry["target"]):  # it may select any workload
                 self._build.doubt(replicas=True)
 
     def _apply_labels_and_annotations(self, spec: Part) -> None:
@@ -300,7 +307,9 @@ class KustomizationLayer:
         for entry in self._list_entries(spec, "replacements"):
             for document in self._inline_or_file_documents(entry["path"] or entry):
                 for replacement in list(document.each()) or [document]:
-                    if not replacements.replace(self._build, with_canonical_keys(replacement, [], "replacements")):
+                    if not replacements.replace(
+                        self._build, with_canonical_keys(replacement, unknown=[], holder="replacements")
+                    ):
                         self._report_build_failure(
                             f"the replacement on line {entry.origin.place.line} uses a source that doesn't exist"
                         )
@@ -320,25 +329,33 @@ class KustomizationLayer:
         """Apply the configuration of a built-in plug-in. For any other that may affect workloads, record a gap."""
         kind = part["kind"].text() or ""
         if kind in _BUILT_IN:
-            # Translate it into the kustomization field that does the same.
-            field, keys = _BUILT_IN[kind]
-            settings = with_entry(part, "kind", part.with_value(None))
-            if kind.endswith(("MapGenerator", "SecretGenerator")):
-                for name_key in ("name", "namespace"):
-                    settings = with_entry(settings, name_key, part[name_key] or part["metadata"][name_key])
-            entries = [part[entry_key] for entry_key in keys.split()] if keys else [settings]
-            for entry in entries:
-                if entry:
-                    self.apply(placed({field: entry if entry.is_list else [entry]}, part.origin))
-        elif not (transformers.run(self._build, part) or any(word in kind.lower() for word in _HARMLESS)):
-            # Any field of the kustomization may change the objects that a generator makes.
-            kustomization = [self._repository.location(self._path)] if key == "generators" else []
-            lines = extent_of_values([listed_at, part]) | extent_of_files([*kustomization, *self._files_named_in(part)])
-            reason = "archlint doesn't run plugins"
-            name = f"{kind} {part['metadata']['name'].text() or ''}"
-            self._build.lacks(Gap(self._path, PLUGIN, reason, BUILD_ADVICE, fed_by=lines, key=name))
-            if key == "transformers":
-                self._build.doubt(replicas=True)
+            self._apply_as_field(part, kind)
+            return
+        was_applied = transformers.run(self._build, part)
+        if was_applied or any(word in kind.lower() for word in _HARMLESS):
+            return
+
+        # Any field of the kustomization may change the objects that a generator makes.
+        kustomization = [self._repository.location(self._path)] if key == "generators" else []
+        lines = extent_of_values([listed_at, part]) | extent_of_files([*kustomization, *self._files_named_in(part)])
+        reason = "archlint doesn't run plugins"
+        name = f"{kind} {part['metadata']['name'].text() or ''}"
+        self._build.lacks(Gap(self._path, PLUGIN, reason, BUILD_ADVICE, fed_by=lines, key=name))
+        if key == "transformers":  # it may have changed any workload
+            self._build.doubt(replicas=True)
+
+    def _apply_as_field(self, plugin: Part, kind: str) -> None:
+        """Apply a built-in plugin as the equivalent kustomization field, such as `patches` for PatchTransformer."""
+        field, entry_keys = _BUILT_IN[kind]
+        settings = with_entry(plugin, "kind", plugin.with_value(None))
+        if kind.endswith(("MapGenerator", "SecretGenerator")):
+            for key in ("name", "namespace"):
+                settings = with_entry(settings, key, plugin[key] or plugin["metadata"][key])
+        # Some plugins list the field's entries under keys of their own. The others are one entry themselves.
+        entries = [plugin[key] for key in entry_keys.split()] if entry_keys else [settings]
+        for entry in entries:
+            if entry:
+                self.apply(placed({field: entry if entry.is_list else [entry]}, plugin.origin))
 
     def _files_named_in(self, part: Part) -> Iterator[str]:
         """Yield the absolute path of each file that a value in a plugin's configuration names."""
@@ -367,16 +384,28 @@ class KustomizationLayer:
         values.append(entry["valuesInline"])
         if entry["valuesInline"] and (merge_mode := entry["valuesMerge"].text()) in ("merge", "replace"):
             # With `merge`, the values file overrides the inline values. With `replace`, only the inline values count.
-            chart_values = [] if chart is None or len(values) > 1 else [charts.values(f"{chart}/values.yaml")]
-            values = [*values[::-1], *filter(None, chart_values)] if merge_mode == "merge" else values[-1:]
+            has_values_file = len(values) > 1
+            chart_defaults = None if chart is None or has_values_file else charts.values(f"{chart}/values.yaml")
+            if merge_mode == "replace":
+                values = [entry["valuesInline"]]
+            else:
+                values.reverse()
+                if chart_defaults:
+                    values.append(chart_defaults)
         if entry["nameTemplate"]:
             self._add_gap("archlint doesn't support `nameTemplate`", BUILD_ADVICE)
         values += map(values_file, entry["additionalValuesFiles"].each())
         namespace = entry["namespace"].text() or spec["namespace"].text() or ""
         release = Release(
-            entry["releaseName"].text() or name, namespace, chart, name, tuple(filter(None, values)),
-            entry.origin, entry["repo"].text() or "", entry["version"].text() or "",
-        )  # fmt: skip
+            name=entry["releaseName"].text() or name,
+            namespace=namespace,
+            chart=chart,
+            chart_name=name,
+            values=tuple(filter(None, values)),
+            origin=entry.origin,
+            source=entry["repo"].text() or "",
+            version=entry["version"].text() or "",
+        )
         self._build.resources += map(Resource, charts.render(release, self._build.inputs))
         self._build.is_exact = False
 

@@ -66,15 +66,17 @@ class Manifests:
 
     def _parse(self, path: str, file: SourceFile) -> tuple[Part, ...]:
         """Return the documents of a file, with OpenShift templates expanded into their objects."""
-        if not TEMPLATE.search(file.text):
-            documents, hidden = file.read_with(_parse_with_placeholders)
-            if hidden:
-                reason = "archlint doesn't evaluate its conditions and loops"
-                self.template_gaps[path] = Gap.in_lines(
-                    hidden, reason, "render it and check the output", key="template"
-                )
-            return documents
-        return tuple(item for document in file.documents for item in expand_template(document, path, self.repository))
+        is_openshift_template = TEMPLATE.search(file.text)
+        if is_openshift_template:
+            return tuple(
+                item for document in file.documents for item in expand_template(document, path, self.repository)
+            )
+        documents, conditional_lines = file.read_with(_parse_with_placeholders)
+        if conditional_lines:
+            reason = "archlint doesn't evaluate its conditions and loops"
+            advice = "render it and check the output"
+            self.template_gaps[path] = Gap.in_lines(conditional_lines, reason, advice, key="template")
+        return documents
 
     def _without_sops_values(self, path: str, documents: tuple[Part, ...]) -> tuple[Part, ...]:
         """Return the documents with each value that SOPS has encrypted made unknown. SOPS leaves the keys readable."""
@@ -90,8 +92,11 @@ def _unknown_if_encrypted(_: str, part: Part) -> Part:
 
 def _parse_with_placeholders(file: SourceFile) -> tuple[tuple[Part, ...], Extent]:
     """Return a file's documents with template placeholders as unknown values, and the lines that they hide."""
-    if "#@" in file.text and (edits := [(*match.span(), UNKNOWN_TEXT) for match in _YTT_VALUE.finditer(file.text)]):
-        return read_edited(file, edits), frozenset()
+    if "#@" in file.text:
+        # ytt writes a computed value as a comment: `replicas: #@ data.values.replicas`.
+        edits = [(*match.span(), UNKNOWN_TEXT) for match in _YTT_VALUE.finditer(file.text)]
+        if edits:
+            return read_edited(file, edits), frozenset()
     if not has_placeholders(file.text):
         return file.documents, frozenset()
     try:

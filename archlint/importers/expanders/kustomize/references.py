@@ -58,7 +58,12 @@ class _Names:
         namespace = reference["namespace"].text()
         candidates = self._named.get((kind, reference["name"].text()), ())
         # `names` has every (namespace, name) that an object has had, so several mean that it was renamed or moved.
-        matches = [other for other in candidates if len(other.names) > 1 and namespace in (None, *dict(other.names))]
+        matches = []
+        for candidate in candidates:
+            if len(candidate.names) > 1:
+                past_namespaces = dict(candidate.names).keys()
+                if namespace is None or namespace in past_namespaces:
+                    matches.append(candidate)
         if len(matches) != 1 or reference["kind"].text() not in (None, kind):
             return reference
         reference = with_entry(reference, "name", reference["name"].with_value(matches[0].name))
@@ -70,12 +75,14 @@ def follow_names(build: Build) -> None:
 
     In custom resources, Kustomize updates only the fields that its `configurations` name.
     """
-    if all(len(resource.names) == 1 for resource in build.resources):
+    is_any_renamed = any(len(resource.names) != 1 for resource in build.resources)
+    if not is_any_renamed:
         return
     names = _Names(build.resources)
 
     def update_field(parent: str, part: Part, holder: Resource) -> Part:
         """Return the field with its reference updated, or unchanged if it is not a reference."""
+        # A list item has only an index, so it goes by the key of its list.
         key = parent if isinstance(part.name, int) else part.name
         can_cross_namespaces = part.is_mapping and key in _WITH_NAMESPACE and holder.kind != "Ingress"
         if can_cross_namespaces and holder.is_built_in:
@@ -87,6 +94,7 @@ def follow_names(build: Build) -> None:
         return names.followed(part, kinds, holder) if kinds and part.text() else part
 
     for index, resource in enumerate(build.resources):
+        # Kustomize also knows Knative's references, and an unread configuration may cover any kind.
         if resource.is_built_in or resource.group == "serving.knative.dev" or build.lacks_configuration:
             resource = resource.with_part(mapped(resource.part, partial(update_field, holder=resource)))
         for entry in build.configured("nameReference"):

@@ -24,28 +24,34 @@ _MAX_TEXT_LENGTH = 10_000
 def replace(build: Build, replacement: Part) -> bool:
     """Copy the source value of a replacement into its targets. Return False if the source object does not exist."""
     source = replacement["source"]
-    holder = next((resource for resource in build.resources if resource.is_target(source)), None)
-    value = replacement["sourceValue"] or copy_unless_large(_source_value(holder, source, source["fieldPath"]))
+    source_object = next((resource for resource in build.resources if resource.is_target(source)), None)
+    value = replacement["sourceValue"] or copy_unless_large(_source_value(source_object, source, source["fieldPath"]))
     if (delimiter := source["options"]["delimiter"].text()) and (text := value.text()):
         pieces = text.split(delimiter)
         index = source["options"]["index"].integer() or 0
         value = value.with_value(pieces[index] if 0 <= index < len(pieces) else UNKNOWN)
     for target in replacement["targets"].each():
-        change = partial(_new_target_value, value=value, options=target["options"])
-        for index, resource in enumerate(build.resources):
-            if resource.is_target(target["select"]) and not any(map(resource.is_target, target["reject"].each())):
-                part = resource.part
-                for path in list(target["fieldPaths"].each()) or [target["fieldPaths"]]:
-                    part = changed(
-                        part, _field_path_steps(path), change, create=bool(target["options"]["create"].flag())
-                    )
-                build.resources[index] = resource.with_part(part)
-    return holder is not None
+        _write_to_target(build, target, value)
+    return source_object is not None
+
+
+def _write_to_target(build: Build, target: Part, value: Part) -> None:
+    """Write a value to the target's `fieldPaths`, in each object that it selects and doesn't reject."""
+    change = partial(_new_target_value, value=value, options=target["options"])
+    for index, resource in enumerate(build.resources):
+        if not resource.is_target(target["select"]) or any(map(resource.is_target, target["reject"].each())):
+            continue
+        part = resource.part
+        create = bool(target["options"]["create"].flag())
+        for path in list(target["fieldPaths"].each()) or [target["fieldPaths"]]:
+            part = changed(part, _field_path_steps(path), change, create=create)
+        build.resources[index] = resource.with_part(part)
 
 
 def declare(build: Build, variable: Part) -> None:
     """Record an entry of `vars` in the build, with the object that it refers to."""
     matches = (resource for resource in build.resources if resource.is_target(variable["objref"]))
+    # Store the object's first version, which still identifies it after later layers rename it.
     build.variables.append((variable, next((resource.first for resource in matches), None)))
 
 
@@ -66,13 +72,18 @@ def fill_in(build: Build) -> None:
 
     def in_usual_field(parent: str, part: Part) -> Part:
         """Return the part with its variables filled in if its parent key is one in which Kustomize does that."""
+        # An unread `configurations` file may allow variables in any field.
         return with_variables(parent, part) if parent in _WITH_VARIABLES or build.lacks_configuration else part
 
-    for index, resource in enumerate(build.resources if texts else ()):
-        updated = resource.with_part(mapped(resource.part, in_usual_field)) if resource.is_built_in else resource
-        build.resources[index] = updated.changed_at(
-            build.configured("varReference"), lambda part: with_variables("", mapped(part, with_variables))
-        )
+    def at_any_depth(part: Part) -> Part:
+        """Return the part with the variables filled in, in itself and in all that it contains."""
+        return with_variables("", mapped(part, with_variables))
+
+    if texts:
+        for index, resource in enumerate(build.resources):
+            if resource.is_built_in:
+                resource = resource.with_part(mapped(resource.part, in_usual_field))
+            build.resources[index] = resource.changed_at(build.configured("varReference"), at_any_depth)
     build.variables = []
 
 
@@ -84,6 +95,7 @@ def _source_value(holder: Resource | None, source: Part, path: Part) -> Part:
 def _field_path_steps(path: Part) -> list[str]:
     """Return the steps of a dotted field path, by default `metadata.name`."""
     steps = _STEP.findall(path.text() or "metadata.name")
+    # A list selector such as `[name=web]` keeps its brackets. A key such as `[example.com/role]` loses them.
     return [step if "=" in step else step.strip("[]") for step in steps]
 
 

@@ -35,6 +35,7 @@ class Resource:
     __slots__ = ("first", "group", "kind", "name", "names", "namespace", "part", "version")
 
     def __init__(self, part: Part, before: Resource | None = None) -> None:
+        """Wrap an object. `before` is its previous version, whose history of (namespace, name) pairs it extends."""
         former_names = before.names if before else ()
         self.part = part
         self.first: Resource = before.first if before else self
@@ -79,23 +80,25 @@ class Resource:
         return any(known_name == name for _, known_name in self.names)
 
     def is_target(self, target: Part) -> bool:
-        """Return whether the `target` of a patch, or the `select` of a replacement, selects this object."""
+        """Return whether the `target` of a patch, or the `select` of a replacement, selects this object.
+
+        The object's original kind and its earlier names and namespaces match too.
+        """
         if not all(matches_pattern(target[key].text(), getattr(self, key)) for key in ("group", "version")):
             return False
         if not any(matches_pattern(target["kind"].text(), version.kind) for version in (self, self.first)):
             return False
         name = target["name"].text()
         namespace = target["namespace"].text()
-        if not (
-            any(matches_pattern(name, known_name) for _, known_name in self.names)
-            and any(matches_pattern(namespace, known_namespace) for known_namespace, _ in self.names)
-        ):
+        if not any(matches_pattern(name, known_name) for _, known_name in self.names):
             return False
-        return all(
-            requirement.holds(texts_of(self.part["metadata"][f"{key}s"]))
-            for key in ("label", "annotation")
-            for requirement in _parse_selector(target[f"{key}Selector"].text() or "")
-        )
+        if not any(matches_pattern(namespace, known_namespace) for known_namespace, _ in self.names):
+            return False
+        for selector_key, metadata_key in (("labelSelector", "labels"), ("annotationSelector", "annotations")):
+            for requirement in _parse_selector(target[selector_key].text() or ""):
+                if not requirement.holds(texts_of(self.part["metadata"][metadata_key])):
+                    return False
+        return True
 
 
 def _changed_in_all(part: Part, steps: list[str], change: Change, *, create: bool) -> Part:
@@ -105,10 +108,15 @@ def _changed_in_all(part: Part, steps: list[str], change: Change, *, create: boo
     if len(steps) > _MAX_STEPS:
         return part
     # A step such as `volumes[]` names a list, which is never created. Entering a list's items uses up no step.
-    is_list = steps[0].endswith("[]")
-    step, rest = ("*", steps) if part.is_list else (steps[0].removesuffix("[]"), steps[1:])
+    may_create_step = create and not steps[0].endswith("[]")
+    if part.is_list:
+        step = "*"
+        rest = steps
+    else:
+        step = steps[0].removesuffix("[]")
+        rest = steps[1:]
     return changed(
-        part, [step], lambda child: _changed_in_all(child, rest, change, create=create), create=create and not is_list
+        part, [step], lambda child: _changed_in_all(child, rest, change, create=create), create=may_create_step
     )
 
 

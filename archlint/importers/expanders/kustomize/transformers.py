@@ -65,9 +65,11 @@ def set_namespace(build: Build, namespace: Part, *, only_unset: bool = False, fi
     if not namespace.text():
         return
     for index, resource in enumerate(build.resources):
-        if resource.kind not in CLUSTER_WIDE and not (only_unset and resource.namespace):
-            path = "metadata/name" if resource.kind == "Namespace" and not resource.group else "metadata/namespace"
-            build.resources[index] = resource.with_part(put(resource.part, path, namespace))
+        if resource.kind in CLUSTER_WIDE or (only_unset and resource.namespace):
+            continue
+        is_namespace_object = resource.kind == "Namespace" and not resource.group
+        path = "metadata/name" if is_namespace_object else "metadata/namespace"
+        build.resources[index] = resource.with_part(put(resource.part, path, namespace))
     specs = (*placed(_WITH_NAMESPACE, namespace.origin).each(), *(fields or build.configured("namespace")))
     # An object's own namespace is set above, and role binding subjects below.
     other_specs = (
@@ -149,9 +151,11 @@ def add_at(build: Build, entries: Part, fields: Iterable[Part]) -> None:
 
 def add_annotations(build: Build, annotations: Part) -> None:
     """Add annotations to all objects of the build and to their pod templates."""
-    for index, resource in enumerate(build.resources if annotations.is_mapping else ()):
-        paths = [f"{path}/metadata/annotations".lstrip("/") for path in ("", _TEMPLATES.get(resource.kind, ""))]
-        build.resources[index] = resource.with_part(_add_entries_at(resource.part, paths, annotations, create=True))
+    if annotations.is_mapping:
+        for index, resource in enumerate(build.resources):
+            template_path = _TEMPLATES.get(resource.kind, "")
+            paths = ["metadata/annotations", f"{template_path}/metadata/annotations".lstrip("/")]
+            build.resources[index] = resource.with_part(_add_entries_at(resource.part, paths, annotations, create=True))
     add_at(build, annotations, build.configured("commonAnnotations"))
 
 
@@ -182,12 +186,11 @@ def set_replicas(build: Build, entry: Part, fields: Sequence[Part] = ()) -> bool
         chosen = [build.assume("Deployment", name, name.with_value(None))]
     if count:
         for resource in chosen:
-            scaled = (
-                resource.with_part(put(resource.part, "spec/replicas", count))
-                if resource.kind in SCALABLE_KINDS
-                else resource
-            )
+            scaled = resource
+            if resource.kind in SCALABLE_KINDS:
+                scaled = resource.with_part(put(resource.part, "spec/replicas", count))
             build.resources[build.resources.index(resource)] = scaled.changed_at(fields, lambda _: count)
+    # An unread `configurations` file may make further kinds scalable, so finding none is then no error.
     return bool(chosen) or build.lacks_configuration
 
 
@@ -236,5 +239,8 @@ def _apply_image_entry(image: Part, entry: Part) -> Part:
     version = (f":{tag}" if tag else "") + (f"@{digest}" if digest else "")
     if not version and (suffix := entry["tagSuffix"].text()):
         version = (old_version.partition("@")[0] or ":") + suffix
-    key = entry.first("newTag", "digest", "newName", "tagSuffix")
-    return key.with_value((new_name or name) + (version or old_version)) if key else image
+    changing_field = entry.first("newTag", "digest", "newName", "tagSuffix")
+    if not changing_field:
+        return image
+    # The new image is located at the field that changed it.
+    return changing_field.with_value((new_name or name) + (version or old_version))

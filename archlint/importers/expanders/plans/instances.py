@@ -91,12 +91,18 @@ def instance_before_change(entry: Part) -> Instance:
 
 def _module_names_and_keys(address: str) -> tuple[tuple[str, ...], tuple[str, ...]]:
     """Return the names of the modules in an address, and the instance key of each ("" for none)."""
-    names, keys, index = [], [], 0
-    while step := _STEP.match(address, index):
-        names.append(step[1])
-        key = _KEY.search(step[2] or "")
-        keys.append((key[1] or key[2] or "") if key else "")
-        index = step.end()
+    names = []
+    keys = []
+    position = 0
+    while step := _STEP.match(address, position):
+        name, brackets = step.groups()
+        names.append(name)
+        if key := _KEY.search(brackets or ""):
+            quoted_key, number = key.groups()
+            keys.append(quoted_key or number or "")
+        else:
+            keys.append("")
+        position = step.end()
     return tuple(names), tuple(keys)
 
 
@@ -109,4 +115,7 @@ def _index_and_key(index: Part, address: str) -> tuple[int | None, str]:
     match = _KEY.search(address)
     if not match:
         return None, ""
-    return (int(match[2]), "") if match[2] else (None, match[1] or "")
+    quoted_key, number = match.groups()
+    if number:
+        return int(number), ""
+    return None, quoted_key or ""

@@ -62,11 +62,19 @@ class Plan:
                 body = Value(instance.values, self._cloud)
                 origin = change["actions"].origin
                 resource = Resource(
-                    "", canonical(instance.type), instance.name, "", body, origin, True, instance.address
+                    "",
+                    canonical(instance.type),
+                    instance.name,
+                    "",
+                    body,
+                    origin,
+                    is_complete=True,
+                    address=instance.address,
                 )
                 resource.creates_first = actions[0] == "create"
                 paths = (".".join(str(step.text()) for step in path.each()) for path in change["replace_paths"].each())
-                yield Deletion(resource, "create" in actions, tuple(paths))
+                is_replaced = "create" in actions
+                yield Deletion(resource, is_replaced, tuple(paths))
 
     def addresses(self) -> set[str]:
         """Return the addresses of the resources and modules in the root module."""
@@ -132,6 +140,7 @@ class Plan:
         resource.region = self._region(first)
         resource.physical = next((text for name in PHYSICAL_NAMES if (text := first.values[name].text())), None)
         if type in KINDS and KINDS[type].section == "networks":
+            # Plans omit `dynamic` blocks, so a network's possible backends are taken from its module's arguments.
             targets = self._configuration.targets_of(first.modules)
             resource.offered = tuple(
                 id for target in targets for id in self._referenced_ids(target, first, is_paired=False)
@@ -155,11 +164,12 @@ class Plan:
     def _value(self, instance: Instance) -> Value:
         """Return the attributes of an instance, with links to the resources that their expressions refer to."""
         values = instance.values
-        part = instance.origin
-        expressions = self._configuration.resources.get(instance.configured)
-        attribute_expressions = expressions["expressions"] if expressions is not None else part["none"]
-        value = self._link_mapping(values, attribute_expressions, instance, 0)
-        span, value_span = _spans(values if values else part)
+        plan_entry = instance.origin
+        configuration = self._configuration.resources.get(instance.configured)
+        # No resource has the key "none", so looking it up gives an empty part.
+        attribute_expressions = configuration["expressions"] if configuration is not None else plan_entry["none"]
+        value = self._link_mapping(values, attribute_expressions, instance, depth=0)
+        span, value_span = _spans(values if values else plan_entry)
         # The plan lists this attribute as unknown, but it is off unless the configuration sets it.
         off_attribute = _OFF_UNLESS_SET.get(instance.type)
         if (
@@ -171,7 +181,9 @@ class Plan:
             value[off_attribute] = None
             value.keys_at[off_attribute] = span
             value.values_at[off_attribute] = value_span
-        return Value(Part(part.file, value if isinstance(value, Fields) else Fields(), span, value_span), self._cloud)
+        return Value(
+            Part(plan_entry.file, value if isinstance(value, Fields) else Fields(), span, value_span), self._cloud
+        )
 
     def _link_mapping(self, values: Part, expressions: Part, instance: Instance, depth: int) -> Any:
         """Return a mapping of values with links to the resources that their expressions refer to.
@@ -200,31 +212,16 @@ class Plan:
         if not expression.is_mapping:
             return part.value
         if not expression["references"].is_list:
-            return (
-                part.value
-                if "constant_value" in expression.value
-                else self._link_mapping(part, expression, instance, depth)
-            )
+            if "constant_value" in expression.value:
+                return part.value
+            return self._link_mapping(part, expression, instance, depth)  # a single nested block
         link = self._link(expression, instance)
         value = part.value
-        if not link.targets or value is None:
-            return link if value is None and link.targets else value
-        if isinstance(value, str):
-            return Link(value, link.targets)
-        linked: LinkedFields | LinkedItems
-        if isinstance(value, Fields):
-            linked = LinkedFields()
-            linked.update(value)
-            linked.keys_at = value.keys_at
-            linked.values_at = value.values_at
-        elif isinstance(value, Items):
-            linked = LinkedItems()
-            linked.extend(value)
-            linked.values_at = value.values_at
-        else:
+        if not link.targets:
             return value
-        linked.targets = link.targets
-        return linked
+        if value is None:  # it isn't known before the apply
+            return link
+        return _with_targets(value, link.targets)
 
     def _link_blocks(self, part: Part, expressions: list[Part], instance: Instance, depth: int) -> Any:
         """Return a list of nested blocks with links, or unchanged if it does not have one expression for each."""
@@ -250,6 +247,7 @@ class Plan:
             link = self._link(expression, instance)
             return link if link.targets else None
         if "constant_value" in (expression.value or {}):
+            # A constant is only needed for an instance for which the plan lists no values at all.
             return None if instance.values else expression["constant_value"].value
         linked = self._link_mapping(expression["\0"], expression, instance, depth + 1)
         return linked if isinstance(linked, Fields) and linked else None
@@ -270,8 +268,8 @@ class Plan:
             return []
         for_each = self._configuration.resources[instance.configured]["for_each_expression"]
         references = self._configuration.references(for_each, instance.modules)
-        is_whole = len(references) == 1 and not references[0].attribute
-        if not is_whole:
+        iterates_over_one_resource = len(references) == 1 and not references[0].attribute
+        if not iterates_over_one_resource:
             return []
         instances = self._ids.get(references[0].address, ())
         has_same_key = any(other.key == instance.key for other, _ in instances)
@@ -309,20 +307,40 @@ def _spans(part: Part) -> tuple[tuple[int, int], tuple[int, int]]:
     return (origin.start, origin.end), (value_origin.start, value_origin.end)
 
 
+def _with_targets(value: object, targets: tuple[str, ...]) -> object:
+    """Return a copy of a text, mapping or list that links to these resources. Other values can't hold links."""
+    if isinstance(value, str):
+        return Link(value, targets)
+    linked: LinkedFields | LinkedItems
+    if isinstance(value, Fields):
+        linked = LinkedFields()
+        linked.update(value)
+        linked.keys_at = value.keys_at
+        linked.values_at = value.values_at
+    elif isinstance(value, Items):
+        linked = LinkedItems()
+        linked.extend(value)
+        linked.values_at = value.values_at
+    else:
+        return value
+    linked.targets = targets
+    return linked
+
+
 def _group_instances(instances: Iterable[Instance]) -> Iterator[list[Instance]]:
     """Yield the instances in groups that each become one component: equal copies together, all others alone."""
     groups: dict[tuple[Any, ...], list[Instance]] = {}
     for index, instance in enumerate(instances):
         kind = KINDS.get(canonical(instance.type))
-        is_member = canonical(instance.type).endswith(("_cluster_instance",))
+        is_cluster_member = canonical(instance.type).endswith(("_cluster_instance",))
         # `count` and `for_each` over virtual machines make copies that replace each other. Over queues, tables or
         # functions they make different things, each with its own content.
-        if instance.mode == "managed" and ((kind is not None and kind.are_alike) or is_member):
-            modules = tuple(key for key in instance.module_keys if not key.isdigit())
+        if instance.mode == "managed" and ((kind is not None and kind.are_alike) or is_cluster_member):
+            named_module_keys = tuple(key for key in instance.module_keys if not key.isdigit())
             shape = tuple(instance.values[name].text() for name in ALIKE_BY)
-            groups.setdefault((instance.configured, modules, shape), []).append(instance)
+            groups.setdefault((instance.configured, named_module_keys, shape), []).append(instance)
         else:
-            groups[index,] = [instance]
+            groups[(index,)] = [instance]  # a key that no other instance has
     yield from groups.values()
 
 

@@ -76,27 +76,29 @@ class Configuration:
         if head == "each":
             return
         if head == "var":
-            yield from _with_default_key(self._resolve_variable(words, path, seen), _key_after(text, 2))
-        elif head == "module":
-            outputs = self._modules.get((*path, words[1]))
-            if outputs is not None and len(words) > 2:
-                expression = outputs["outputs"][words[2]]["expression"]
-                for inner_text in _narrowest_references(expression):
-                    yield from _with_default_key(
-                        self._resolve(inner_text, (*path, words[1]), seen), _key_after(text, 3)
-                    )
-        elif (
-            head == "data"
-            and words[1] in _RENDERED
-            and (template := self.resources.get(_address_in_module(path, ".".join(words[:3]))))
-        ):
+            yield from _with_default_key(self._resolve_variable(words, path, seen), _key_after(text, words=2))
+            return
+        if head == "module":  # `module.NAME.OUTPUT`
+            module_path = (*path, words[1])
+            module = self._modules.get(module_path)
+            if module is not None and len(words) > 2:
+                output = module["outputs"][words[2]]
+                for inner_text in _narrowest_references(output["expression"]):
+                    references = self._resolve(inner_text, module_path, seen)
+                    yield from _with_default_key(references, _key_after(text, words=3))
+            return
+
+        # `data.TYPE.NAME` or `TYPE.NAME`, followed by an attribute.
+        address_length = 3 if head == "data" and len(words) > 2 else 2
+        address = _address_in_module(path, ".".join(words[:address_length]))
+        is_template = head == "data" and words[1] in _RENDERED
+        if is_template and (template := self.resources.get(address)):
             # A template data source only builds a text, so follow the references inside it.
             for inner_text in _narrowest_references(template["expressions"]):
                 yield from self._resolve(inner_text, path, seen)
-        elif head == "data" and len(words) > 2:
-            yield Reference(_address_in_module(path, ".".join(words[:3])), _key_after(text, 3), ".".join(words[3:]))
         else:
-            yield Reference(_address_in_module(path, ".".join(words[:2])), _key_after(text, 2), ".".join(words[2:]))
+            attribute = ".".join(words[address_length:])
+            yield Reference(address, _key_after(text, address_length), attribute)
 
     def _resolve_variable(
         self, words: list[str], path: tuple[str, ...], seen: set[tuple[tuple[str, ...], str]]
@@ -104,11 +106,13 @@ class Configuration:
         """Yield the resources in the argument that a module's variable is called with."""
         if not path:
             return
-        argument = self._modules[path[:-1]]["module_calls"][path[-1]]["expressions"][words[1]]
+        _, variable, *attributes = words  # `var.NAME.ATTRIBUTE`
+        module_call = self._modules[path[:-1]]["module_calls"][path[-1]]
+        argument = module_call["expressions"][variable]
         texts = _narrowest_references(argument)
-        roots = {".".join(_INDEX.sub("", text).split(".")[:2]) for text in texts}
+        sources = {".".join(_INDEX.sub("", text).split(".")[:2]) for text in texts}
         # An attribute of a value that is built from several sources does not show which source it uses.
-        if len(words) > 2 and len(roots) > 1:
+        if attributes and len(sources) > 1:
             return
         for text in texts:
             yield from self._resolve(text, path[:-1], seen)
@@ -134,8 +138,10 @@ def _narrowest_references(expression: Part) -> list[str]:
 def _key_after(text: str, words: int) -> str | None:
     """Return the key or index in brackets after the first `words` dotted words of a reference, or None."""
     for match in _INDEX.finditer(text):
-        if _INDEX.sub("", text[: match.start()]).count(".") == words - 1:
-            return match[1] or match[2]
+        path_before = _INDEX.sub("", text[: match.start()])
+        if path_before.count(".") == words - 1:
+            quoted_key, index = match.groups()
+            return quoted_key or index
     return None
 
 

@@ -34,10 +34,11 @@ def expand_services(repository: Repository, paths: Sequence[str], projects: Sequ
     # Selection compares neighbours, so it also gets the composed services.
     standalone = [path for path in repository.select(paths, FORM) if path not in composed_paths]
     groups += (list(_open_service(repository, path)) for path in standalone)
-    neighbours = [service.signs for group in groups for service in group]
+    all_stage_hints = [service.signs for group in groups for service in group]
     for group in groups:
-        group_signs = [service.signs for service in group]
-        stage = choose_stage(repository.wanted, group_signs, neighbours, repository.pipelines.stages)
+        stage_hints = [service.signs for service in group]
+        # The services of one Compose project are deployed together, so they share a stage.
+        stage = choose_stage(repository.wanted, stage_hints, all_stage_hints, repository.pipelines.stages)
         for service in group:
             with _skipping_on_error(repository, service.path, FORM):
                 yield _expand_service(repository, service, stage)
@@ -71,10 +72,12 @@ def _open_service(repository: Repository, path: str, composed: Composed | None =
         if path.endswith(DATA_SUFFIXES) and is_a_service(file):
             # The files of other stages are opened to choose the stage, and are no inputs.
             service = Service(file, partial(_open_beside, repository, path), composed)
-            signs = stage_signs(service, repository.wanted, repository.files_in(posixpath.dirname(path), ".env.*"))
+            stage_hints = stage_signs(
+                service, repository.wanted, repository.files_in(posixpath.dirname(path), ".env.*")
+            )
             open_file = partial(_open_input, repository, path)
             find_files = partial(_find_inputs, repository, path)
-            yield _FoundService(path, replace(service, open_file=open_file, find_files=find_files), signs)
+            yield _FoundService(path, replace(service, open_file=open_file, find_files=find_files), stage_hints)
         elif composed:
             raise SourceError(file.name, "it isn't a YAML or JSON file with `service` and `provider`")
 
@@ -83,10 +86,12 @@ def _expand_service(repository: Repository, found: _FoundService, stage: str) ->
     """Return the CloudFormation template of a service, and record what was read and left out."""
     template, gaps = template_of(found.service, stage)
     repository.deploys(found.path, FORM)
-    if not repository.inventory.taken:
-        repository.inventory.taken[repository.wanted.name] = None
+    environments_read = repository.inventory.taken
+    if not environments_read:
+        environments_read[repository.wanted.name] = None
     for gap in gaps:
         repository.skip(replace(gap, path=found.path))
+    # The parameters that Compose passes may feed the unread parts, so record their lines too.
     if gaps and (composed := found.service.composed):
         lines = extent_of_values([composed.parameters, composed.project.document["stages"]])
         repository.skip(Gap.in_lines(lines, f"{repository.shown(found.path)} was only partly read", key=found.path))
@@ -115,10 +120,14 @@ def _open_input(repository: Repository, path: str, name: str) -> SourceFile:
 def _find_inputs(repository: Repository, path: str, pattern: str) -> list[SourceFile]:
     """Return the files that match a pattern relative to the file at `path`, and record them as inputs."""
     full_pattern = posixpath.normpath(posixpath.join(posixpath.dirname(path), pattern))
-    start, wildcard, _ = full_pattern.partition("*")
-    place = repository.resolve("", posixpath.dirname(start) if wildcard else start)
-    if place is None or pattern.endswith("*"):  # without an ending, it would match source code too
+    literal_prefix, wildcard, _ = full_pattern.partition("*")
+    file_or_folder = repository.resolve("", posixpath.dirname(literal_prefix) if wildcard else literal_prefix)
+    if file_or_folder is None or pattern.endswith("*"):  # without an ending, it would match source code too
         return []
-    paths = [other for other in repository.below(place) if fnmatchcase(other, full_pattern)] if wildcard else [place]
+    paths = (
+        [other for other in repository.below(file_or_folder) if fnmatchcase(other, full_pattern)]
+        if wildcard
+        else [file_or_folder]
+    )
     with repository.opening_inputs():
         return [file for other in paths if repository.is_file(other) and (file := repository.file(other))]

@@ -144,9 +144,13 @@ class Functions:
         """Return the events of a function or state machine as SAM events by name, and add the resources they need."""
         events = {}
         for number, item in enumerate(function["events"].each(), 1):
-            for kind, event in item.items() if not item.is_unknown else (("unknown", item),):
-                for index, (type, properties) in enumerate(self._convert_event(kind, event) if event else ()):
-                    name = f"{kind}-{number}" + (f"-{index + 1}" if index else "")
+            events_by_kind = [("unknown", item)] if item.is_unknown else list(item.items())
+            for kind, event in events_by_kind:
+                if not event:
+                    continue
+                # One event may become several, named like `schedule-1` and `schedule-1-2`.
+                for position, (type, properties) in enumerate(self._convert_event(kind, event), 1):
+                    name = f"{kind}-{number}" if position == 1 else f"{kind}-{number}-{position}"
                     events[name] = placed({"Type": type, "Properties": properties}, event.origin)
         return events
 
@@ -174,22 +178,27 @@ class Functions:
 
     def _gateway_event(self, kind: str, event: Part) -> tuple[str, dict[str, object]]:
         """Return the SAM type and properties of an HTTP or WebSocket event, and add its gateway."""
-        type, property, id, resource_type, name = _GATEWAYS[kind]
-        declared = event["authorizer"] if event.is_mapping else event.with_value(None)
-        authorizer_name = declared["name"] or declared
-        shared = self._provider.at("httpApi", "authorizers", authorizer_name.text() or "")
-        authorizer = self._target(shared["functionName"] or shared["functionArn"] or declared["arn"] or authorizer_name)
-        gateway = self._add_resource(id, resource_type, f"{self._service}-{name}", event, {"Auth": []})
+        event_type, gateway_property, gateway_id, resource_type, suffix = _GATEWAYS[kind]
+        authorizer = self._authorizer(event)
+        gateway = self._add_resource(gateway_id, resource_type, f"{self._service}-{suffix}", event, {"Auth": []})
         if kind == "http":
             self._add_usage_plan(gateway)
         if authorizer.is_mapping:
-            self._resources[id].at("Properties", "Auth").value.add(authorizer)
+            self._resources[gateway_id].at("Properties", "Auth").value.add(authorizer)
         timeout = event["timeoutInMillis"] or self._provider.at("apiGateway", "timeoutInMillis")
-        async_parameters = event["async"].flag() and {"integration.request.header.X-Amz-Invocation-Type": "'Event'"}
-        return type, {
-            property: gateway,
-            **without_empty(TimeoutInMillis=kind == "http" and timeout, RequestParameters=async_parameters),
-        }
+        properties: dict[str, object] = {gateway_property: gateway}
+        if kind == "http" and timeout:
+            properties["TimeoutInMillis"] = timeout
+        if event["async"].flag():
+            properties["RequestParameters"] = {"integration.request.header.X-Amz-Invocation-Type": "'Event'"}
+        return event_type, properties
+
+    def _authorizer(self, event: Part) -> Part:
+        """Return the function that authorises an event's requests, named directly or in the provider's settings."""
+        declared = event["authorizer"] if event.is_mapping else event.with_value(None)
+        name = declared["name"] or declared
+        shared = self._provider.at("httpApi", "authorizers", name.text() or "")
+        return self._target(shared["functionName"] or shared["functionArn"] or declared["arn"] or name)
 
     def _add_usage_plan(self, gateway: Part) -> None:
         """Add a usage plan and its keys for the gateway, if the provider sets a rate limit."""
@@ -210,12 +219,14 @@ class Functions:
         `id_format` is the format of its logical id.
         """
         name = name_or_arn.text()
-        if name is None or name.startswith("arn:") or not name.replace(UNKNOWN_TEXT, "").strip("-_."):
+        if name is None or name.startswith("arn:"):
             return name_or_arn
-        id = re.sub(r"[^0-9A-Za-z]", "", name)
-        return self._add_resource(
-            id_format.format(id[:1].upper() + id[1:]), type, name, name_or_arn, {property: name_or_arn}
-        )
+        known_part = name.replace(UNKNOWN_TEXT, "").strip("-_.")
+        if not known_part:  # it may be an ARN too
+            return name_or_arn
+        alphanumeric = re.sub(r"[^0-9A-Za-z]", "", name)
+        logical_id = id_format.format(alphanumeric[:1].upper() + alphanumeric[1:])
+        return self._add_resource(logical_id, type, name, name_or_arn, {property: name_or_arn})
 
     def _subscription(self, event: Part) -> dict[str, object]:
         """Return the SAM properties of an SNS event."""

@@ -39,6 +39,7 @@ def index(source: Value, key: Value) -> Value:
     """Return `source[key]`, or an unknown value if that is not known. Raises EvaluationError for a missing key."""
     data = source.data
     if isinstance(data, Unknown):
+        # An unknown collection may still know what each of its items looks like.
         item = data.item or Value(Unknown(data.text), source.origin, source.links)
         return item.derived("index", candidates=[source], key=key)
     if key.is_unknown:
@@ -50,7 +51,7 @@ def index(source: Value, key: Value) -> Value:
             return with_context_of(data[name], source)
         if isinstance(data, OpenMap):
             return source.holding(Unknown()).derived("index", candidates=data.sources, key=key)
-        if isinstance(data, BlockMap):
+        if isinstance(data, BlockMap):  # the provider may set an attribute that the block leaves out
             return source.holding(Unknown()).derived("index", key)
     elif isinstance(data, list) and isinstance(position := as_number(key), int) and 0 <= position < len(data):
         return with_context_of(data[position], source)
@@ -97,14 +98,15 @@ def merge(*sources: Value) -> Value:
 
 def _overridable(key: str, value: Value, override: Value) -> Value:
     """Return the unknown value of a map's entry that an unknown or open map may override."""
-    other = NOT_KNOWN.derived("index", candidates=[override], key=Value(key))
-    return unknown_from(value).at(value.origin).derived("merge", candidates=[value, other])
+    overriding_entry = NOT_KNOWN.derived("index", candidates=[override], key=Value(key))
+    return unknown_from(value).at(value.origin).derived("merge", candidates=[value, overriding_entry])
 
 
 def _coalesce(empty: tuple[object, ...], *values: Value) -> Value:
     """Return the first value whose data is not in `empty`, or an unknown value if an unknown one comes first."""
     for position, value in enumerate(values):
-        if value.is_unknown and not value.is_filled:
+        may_be_empty = value.is_unknown and not value.is_filled
+        if may_be_empty:
             return unknown_from(*values[position:])
         if value.data not in empty:
             return value
@@ -130,7 +132,7 @@ def _one(source: Value) -> Value:
 def _concat(*sources: Value) -> Value:
     """Return the lists joined into one, or an unknown value if one of them is unknown."""
     if unknown := [source for source in sources if source.is_unknown]:
-        # `concat(resource.*.id, [""])` is the old way to write `one`.
+        # Keep what the items of a single unknown list look like, so `concat(a.*.id, [""])[0]` still refers to `a`.
         return unknown_from(*sources, item=index(unknown[0], NOT_KNOWN) if len(unknown) == 1 else None)
     return Value([item for source in sources for item in as_list(source)])
 
@@ -150,20 +152,24 @@ def _leaf_items(source: Value) -> Iterator[Value]:
 def _flatten(source: Value) -> Value:
     """Return nested lists as one list, or an unknown value if an unknown item may be a list of any length."""
     items = list(_leaf_items(source))
-    return unknown_from(source) if any(item.is_unknown and not item.is_filled for item in items) else Value(items)
+    may_hide_list = any(item.is_unknown and not item.is_filled for item in items)
+    return unknown_from(source) if may_hide_list else Value(items)
 
 
 def _compact(source: Value) -> Value:
     """Return a list without nulls and empty texts, or an unknown value if an item may be one of those."""
     items = [item for item in as_list(source) if item.data not in (None, "")]
-    return unknown_from(source) if any(item.is_unknown and not item.is_filled for item in items) else Value(items)
+    may_have_empty_item = any(item.is_unknown and not item.is_filled for item in items)
+    return unknown_from(source) if may_have_empty_item else Value(items)
 
 
 def _distinct(source: Value) -> Value:
     """Return a list without repeated items. Unknown items all count as different."""
-    return Value(
-        list({repr(as_plain_data(item)) if is_known(item) else id(item): item for item in as_list(source)}.values())
-    )
+    by_content: dict[str | int, Value] = {}
+    for item in as_list(source):
+        key = repr(as_plain_data(item)) if is_known(item) else id(item)
+        by_content[key] = item
+    return Value(list(by_content.values()))
 
 
 def _contains(source: Value, value: Value) -> Value:
@@ -190,10 +196,16 @@ def _anytrue_or_alltrue(flag: bool) -> Function:
 
     def function(source: Value) -> Value:
         """Return `flag` if an item has that value, else an unknown value if an item is unknown, else the opposite."""
-        flags = {None if item.is_unknown else item.data is not None and as_flag(item) for item in as_list(source)}
-        if flag in flags:
+        has_unknown_item = False
+        known_flags = set()
+        for item in as_list(source):
+            if item.is_unknown:
+                has_unknown_item = True
+            else:
+                known_flags.add(item.data is not None and as_flag(item))  # null counts as false
+        if flag in known_flags:
             return Value(flag)
-        return NOT_KNOWN if None in flags else Value(not flag)
+        return NOT_KNOWN if has_unknown_item else Value(not flag)
 
     return function
 
@@ -230,14 +242,14 @@ def _intersection_or_subtraction(keeps_shared: bool) -> Function:
         if not is_known(source, *others):
             return unknown_from(source)
         other_sets = [{repr(as_plain_data(item)) for item in as_list(other)} for other in others]
-        items = as_list(source)
-        return Value(
-            set_of(
-                item
-                for item in items
-                if all((repr(as_plain_data(item)) in keys) == keeps_shared for keys in other_sets)
-            )
-        )
+        selected = []
+        for item in as_list(source):
+            content = repr(as_plain_data(item))
+            memberships = [content in other_set for other_set in other_sets]
+            is_selected = all(memberships) if keeps_shared else not any(memberships)
+            if is_selected:
+                selected.append(item)
+        return Value(set_of(selected))
 
     return function
 
@@ -245,6 +257,7 @@ def _intersection_or_subtraction(keeps_shared: bool) -> Function:
 def _chunklist(source: Value, size: Value) -> Value:
     """Return a list split into lists of `size` items."""
     items = as_list(source)
+    # A size of 0 means one chunk with all items.
     step = int(as_number(size)) or len(items) or 1
     return Value([Value(items[start : start + step]) for start in range(0, len(items), step)])
 

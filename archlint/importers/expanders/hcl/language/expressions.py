@@ -93,7 +93,8 @@ class Evaluator(ABC):
             case syntax.Index(source=source, key=key):
                 container = self.evaluate(source, names)
                 key_value = self.evaluate(key, names)
-                self.budget.spend(container.size >> 3 if key_value.is_unknown else 0)
+                # An unknown key may select any entry, so the whole container is charged.
+                self.budget.spend(container.size // 8 if key_value.is_unknown else 0)
                 return index(container, key_value)
             case syntax.Name(name=name):
                 return names[name] if name in names else self.name(name)
@@ -133,15 +134,7 @@ class Evaluator(ABC):
     def _call(self, expression: syntax.Call, names: Names) -> Value:
         """Evaluate the arguments of a function or operator, and return its result. `try` and `can` catch errors."""
         if expression.name in ("try", "can"):
-            attempts = (self._evaluate_or_none(argument, names) for argument in expression.arguments)
-            value = next((value for value in attempts if value is not None), None)
-            if expression.name == "can":
-                return _can(value)
-            if value is None:
-                raise EvaluationError
-            if value.is_unknown and not value.is_filled:  # it may still fail, so the fallbacks are inputs too
-                return value.derived("try", candidates=[value, *filter(None, attempts)])
-            return value
+            return self._try_or_can(expression, names)
         if expression.name in ("&&", "||"):
             return self._evaluate_and_or(expression, names)
         arguments = [self.evaluate(argument, names) for argument in expression.arguments]
@@ -153,9 +146,22 @@ class Evaluator(ABC):
             arguments[-1:] = as_list(arguments[-1])
         # Looking up a known key is cheap. Any other call is charged by the size of its arguments.
         if expression.name != "lookup" or not is_known(*arguments[1:2]):
-            self.budget.spend(sum(argument.size for argument in arguments) >> 3)
+            self.budget.spend(sum(argument.size for argument in arguments) // 8)
         result = self.call(expression.name, arguments)
         return _derived_from_call(result, expression.name, arguments) if result.is_unknown else result
+
+    def _try_or_can(self, expression: syntax.Call, names: Names) -> Value:
+        """Return the first argument that evaluates without an error for `try`, or whether there is one for `can`."""
+        attempts = (self._evaluate_or_none(argument, names) for argument in expression.arguments)
+        value = next((value for value in attempts if value is not None), None)
+        if expression.name == "can":
+            return _can(value)
+        if value is None:
+            raise EvaluationError
+        if value.is_unknown and not value.is_filled:  # it may still fail, so the fallbacks are inputs too
+            fallbacks = [fallback for fallback in attempts if fallback is not None]
+            return value.derived("try", candidates=[value, *fallbacks])
+        return value
 
     def _evaluate_and_or(self, expression: syntax.Call, names: Names) -> Value:
         """Return the value of `&&` or `||`. One deciding operand is enough, even if the other is unknown."""
@@ -176,7 +182,7 @@ class Evaluator(ABC):
             return self.evaluate(expression.then if as_flag(condition) else expression.otherwise, names)
         attempts = (self._evaluate_or_none(expression.then, names), self._evaluate_or_none(expression.otherwise, names))
         options = tuple(value for value in attempts if value is not None)
-        self.budget.spend(sum(option.size for option in options) >> 2)
+        self.budget.spend(sum(option.size for option in options) // 4)
         if len(options) == 2 and equal(*options):
             return options[0]
         return Value(Unknown(options=options), None, links_of(options)).derived("if", condition, candidates=options)
@@ -211,23 +217,24 @@ class Evaluator(ABC):
         source_pairs = pairs(source)
         if source_pairs is None:
             # Evaluate the body once with an unknown item, to learn what the items of the result look like.
-            sample = {**names, loop.names[0]: NOT_KNOWN, loop.names[1]: index(source, NOT_KNOWN)}
+            key_name, item_name = loop.names
+            sample = {**names, key_name: NOT_KNOWN, item_name: index(source, NOT_KNOWN)}
             return _unknown_collection(source, self._evaluate_or_none(loop.value, sample))
         rows: list[tuple[Value, Value]] = []
-        undecided: list[Value] = []
-        start = self.budget.spent
+        unknown_selectors: list[Value] = []
+        spent_before = self.budget.spent
         for turn, pair in enumerate(source_pairs):
-            self.budget.spend_on_turn(start, turn, len(source_pairs))
+            self.budget.spend_on_turn(spent_before, turn, len(source_pairs))
             loop_names = {**names, **dict(zip(loop.names, pair, strict=True))}
             condition = self.evaluate(loop.condition, loop_names) if loop.condition else TRUE
             if condition.is_unknown or as_flag(condition):
-                key = self.evaluate(loop.key, loop_names) if loop.key else TRUE
+                key = self.evaluate(loop.key, loop_names) if loop.key else TRUE  # a list ignores its keys
                 rows.append((key, self.evaluate(loop.value, loop_names)))
                 if not is_known(condition, key):
-                    undecided += condition, key
-        if undecided:
+                    unknown_selectors += condition, key
+        if unknown_selectors:
             items = [value for _, value in rows]
-            return unknown_from(*items).derived("for", *undecided, candidates=[Value([item]) for item in items])
+            return unknown_from(*items).derived("for", *unknown_selectors, candidates=[Value([item]) for item in items])
         return Value([value for _, value in rows]) if loop.key is None else _map_from_rows(rows, loop.groups)
 
 
@@ -235,12 +242,14 @@ def _can(value: Value | None) -> Value:
     """Return the result of `can` for an expression's value, which is None after an error."""
     if value is None:
         return FALSE
-    return NOT_KNOWN.derived("can", value) if value.is_unknown and not value.is_filled else TRUE
+    may_still_fail = value.is_unknown and not value.is_filled
+    return NOT_KNOWN.derived("can", value) if may_still_fail else TRUE
 
 
 def _derived_from_call(result: Value, function: str, arguments: Sequence[Value]) -> Value:
     """Return a function's unknown result with its derivation."""
     if function == "lookup":  # `index` has already recorded the map and the key
+        # The result may also be the default, which is the third argument.
         return result.derived(function, candidates=[result, *arguments[2:]])
     if function in _RETURN_AN_ARGUMENT:
         return result.derived(function, candidates=arguments)
@@ -249,6 +258,7 @@ def _derived_from_call(result: Value, function: str, arguments: Sequence[Value])
 
 def _unknown_collection(source: Value, item: Value | None) -> Value:
     """Return the result of a loop over an unknown source. `item` is what each of its items looks like."""
+    # For tracing: the result's length depends on the source's keys, and its content on `item`.
     size = NOT_KNOWN.derived("", candidates=[source], key=Value(ONLY_KEYS))
     return unknown_from(item=item).derived("for", size, candidates=[Value([item])] if item else [])
 

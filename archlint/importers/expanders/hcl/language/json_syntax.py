@@ -45,26 +45,30 @@ _WITHOUT_QUOTES = {("variable", "type"), ("moved", "from"), ("moved", "to"), ("r
 def block_of(part: Part, type: str = "", labels: tuple[str, ...] = ()) -> Block:
     """Return the HCL block that a JSON object means. An empty type means a whole file."""
     block = Block(type, labels, part.origin)
-    nested = _NESTED.get(type, {})
+    label_counts = _NESTED.get(type, {})
     for key, child in part.items():
-        if key in nested:
-            block.blocks += _blocks(child, key, (), nested[key])
+        if key in label_counts:
+            block.blocks += _blocks(child, key, (), label_counts[key])
         elif (type, key) in _WITHOUT_QUOTES:
+            # This string holds bare HCL, such as the type `list(string)`.
             block.attributes[key] = Attribute(child.origin, partial(parse_expression, child.text() or "any"))
         elif key != "//":  # the key of a comment
-            block.attributes[key] = Attribute(child.origin, partial(_expression, child, type != "variable"))
+            block.attributes[key] = Attribute(
+                child.origin, partial(_expression, child, has_templates=type != "variable")
+            )
     return block
 
 
-def _blocks(part: Part, type: str, labels: tuple[str, ...], count: int) -> Iterator[Block]:
-    """Yield the blocks of one type in nested JSON objects, whose first `count` levels of keys are the labels."""
+def _blocks(part: Part, type: str, labels: tuple[str, ...], label_count: int) -> Iterator[Block]:
+    """Yield the blocks of one type in nested JSON objects, whose first `label_count` levels of keys are the labels."""
     for child in part.each():
-        yield from _blocks(child, type, labels, count)
-    if part.is_mapping and len(labels) == count:
+        yield from _blocks(child, type, labels, label_count)
+    if part.is_mapping and len(labels) == label_count:
         yield block_of(part, type, labels)
         return
     for key, child in part.items():
-        yield from _blocks(child, type, (*labels, key), count) if key != "//" else ()
+        if key != "//":  # the key of a comment
+            yield from _blocks(child, type, (*labels, key), label_count)
 
 
 def _expression(part: Part, has_templates: bool) -> Expression:

@@ -33,8 +33,8 @@ class Budget:
     def __init__(self, share: Share | None = None) -> None:
         self.depth = 0
         self.spent = 0
-        self._end, self._reported_limit = share or (MAX_ROOT_STEPS, MAX_ROOT_STEPS)
-        self._granted = MAX_ROOT_STEPS
+        self._max_spent, self._reported_limit = share or (MAX_ROOT_STEPS, MAX_ROOT_STEPS)
+        self._steps_per_root = MAX_ROOT_STEPS
         self.exceeded: dict[str, None] = {}
         self.has_unknown_path = False
         """Whether a file function got an unknown path. Only then is it worth tracing what reads that file."""
@@ -42,15 +42,18 @@ class Budget:
     def next_share(self) -> Share:
         """Return the steps that the next root module may take, and the limit to name in a message."""
         # Each root module that took too much leaves less for the next, but never too little to work.
-        if self.spent == self._end:
-            self._granted = max(self._granted // 4, MAX_ROOT_STEPS // 100)
-        self._end = min(self.spent + self._granted, MAX_STEPS)
-        return self._end - self.spent, MAX_STEPS if self._end == MAX_STEPS else self._granted
+        previous_root_ran_out = self.spent == self._max_spent
+        if previous_root_ran_out:
+            self._steps_per_root = max(self._steps_per_root // 4, MAX_ROOT_STEPS // 100)
+        self._max_spent = min(self.spent + self._steps_per_root, MAX_STEPS)
+        available_steps = self._max_spent - self.spent
+        reported_limit = MAX_STEPS if self._max_spent == MAX_STEPS else self._steps_per_root
+        return available_steps, reported_limit
 
     def spend(self, steps: int = 1) -> None:
         """Count steps of work. Raises LimitError if they exceed the share."""
-        if self.spent + steps > self._end:
-            self.spent = self._end
+        if self.spent + steps > self._max_spent:
+            self.spent = self._max_spent
             raise LimitError(f"evaluation takes more than {self._reported_limit:,} steps")
         self.spent += steps
 

@@ -36,10 +36,10 @@ _PLAIN_STRINGS = re.compile(r'^(?>(?:[\w \t=:,.(\[\]-]*+"[^"\\{*\r\n]*+")+)', re
 """A line's leading strings, up to anything that may start or end an escape, an interpolation or a block comment."""
 _LINE_END = re.compile(r"[ \t]*+(?:[\r\n#}]|//|/\*|\Z)")
 _END = "END_OF_TEMPLATE_0"
-_FLAT = frozenset({"expression", "operation", "binary_operation", "unary_operation", "conditional"})
+_OPERATOR_NODES = frozenset({"expression", "operation", "binary_operation", "unary_operation", "conditional"})
 _WRAPPERS = frozenset({"literal_value", "collection_value", "for_expr", "template_expr"})
 _TEMPLATES = ("string_lit", "quoted_template", "heredoc_template")
-_STEPS = frozenset({"get_attr", "index", "splat"})
+_ACCESS_NODES = frozenset({"get_attr", "index", "splat"})
 _DIRECTIVES = {
     "template_interpolation": "value", "template_if_intro": "if", "template_else_intro": "else",
     "template_if_end": "end", "template_for_start": "for", "template_for_end": "end",
@@ -85,7 +85,10 @@ def comment_starts(text: str) -> Iterator[int]:
 def parse(text: str, file: SourceFile | None = None) -> tuple[Block, int | None]:
     """Return the blocks and attributes of a text, and the index of its first syntax error or None."""
     root = _tree(text)
-    return _Reader(text, file).block(root, 0), min(_first_error(root), len(text)) if root.has_error else None
+    body = _Reader(text, file).block(root, depth=0)
+    if not root.has_error:
+        return body, None
+    return body, min(_first_error(root), len(text))
 
 
 def parse_expression(text: str) -> Expression:
@@ -124,8 +127,11 @@ class _Reader:
     def block(self, node: Node, depth: int) -> Block:
         """Return the Block of a block node or of a whole file. It is open if a part of it cannot be parsed."""
         heading = _children_of_type(node, "identifier", "string_lit") if node.type == "block" else []
-        type, *labels = [self._text_of(word).strip('"') for word in heading] or [""]
-        block = Block(type, tuple(labels), self._origin(heading[0], heading[-1]) if heading else None)
+        if heading:
+            type, *labels = [self._text_of(word).strip('"') for word in heading]
+            block = Block(type, tuple(labels), self._origin(heading[0], heading[-1]))
+        else:
+            block = Block(type="", labels=(), origin=None)
         block.is_open = depth > MAX_NESTING or node.is_error or (node.type == "block" and node.has_error)
         children = [] if depth > MAX_NESTING else list(node.children)
         # The list grows: a body adds its children, and an error node adds the blocks that survived in it.
@@ -174,14 +180,17 @@ class _Reader:
             if previous_type == type == "splat" and isinstance(last := tokens[-1], Splat):
                 tokens[-1] = Splat(last.source, self._apply_step(last.each, node, depth))
             elif type == "(":
+                # The content of parentheses becomes a single operand.
                 while (child := waiting.pop()).type != ")":
                     if child.type == "expression":
                         tokens.append(self._expression(child, depth + 1))
-            elif type in _FLAT or type in _WRAPPERS:
+            elif type in _OPERATOR_NODES or type in _WRAPPERS:
                 waiting += reversed(node.children)
-            elif type in _STEPS and not isinstance(tokens[-1], str):
+            elif type in _ACCESS_NODES and not isinstance(tokens[-1], str):
+                # `.name`, `[key]` and `[*]` attach to the operand before them.
                 tokens[-1] = self._apply_step(tokens[-1], node, depth)
             elif type != "comment":
+                # An unnamed node is an operator, and its type is its sign.
                 tokens.append(self._term(node, depth) if node.is_named else type)
         return parse_operators(tokens)
 
@@ -190,19 +199,20 @@ class _Reader:
         last_child = node.children[-1]
         if node.type == "get_attr":
             return Index(source, Literal(self._text_of(last_child)))
-        if last_child.type == "legacy_index":
+        if last_child.type == "legacy_index":  # `list.0`
             return Index(source, Literal(self._text_of(last_child)[1:].strip()))
         if last_child.type == "new_index":
             return Index(source, self._child_expressions(last_child, depth)[0], in_brackets=True)
-        steps = _children_of_type(last_child, *_STEPS)
+        # What remains is a splat, `.*` or `[*]`, whose node also holds the steps after it.
+        steps = _children_of_type(last_child, *_ACCESS_NODES)
         # After `.*`, an index in brackets applies to the whole result, not to each item.
         bracket_positions = [position for position, step in enumerate(steps) if step.children[-1].type == "new_index"]
-        end = bracket_positions[0] if bracket_positions and last_child.type == "attr_splat" else len(steps)
+        per_item_count = bracket_positions[0] if bracket_positions and last_child.type == "attr_splat" else len(steps)
         per_item: Expression = Name(SPLAT_ITEM)
-        for step in steps[:end]:
+        for step in steps[:per_item_count]:
             per_item = self._apply_step(per_item, step, depth)
         source = Splat(source, per_item)
-        for step in steps[end:]:
+        for step in steps[per_item_count:]:
             source = self._apply_step(source, step, depth)
         return source
 
@@ -226,11 +236,8 @@ class _Reader:
             case "function_call":
                 argument_lists = _children_of_type(node, "function_arguments")
                 arguments = tuple(self._child_expressions(argument_lists[0], depth)) if argument_lists else ()
-                return Call(
-                    self._text_of(node.children[0]),
-                    arguments,
-                    bool(argument_lists and _children_of_type(argument_lists[0], "ellipsis")),
-                )
+                has_ellipsis = bool(argument_lists and _children_of_type(argument_lists[0], "ellipsis"))
+                return Call(self._text_of(node.children[0]), arguments, expands=has_ellipsis)
             case "for_tuple_expr" | "for_object_expr":
                 return self._for_expression(node, depth)
         return Broken()
@@ -246,18 +253,19 @@ class _Reader:
 
     def _for_expression(self, node: Node, depth: int) -> Expression:
         intro = _children_of_type(node, "for_intro")[0]
-        *key, value = self._child_expressions(node, depth)
-        condition = next(
-            (self._child_expressions(child, depth)[0] for child in _children_of_type(node, "for_cond")), None
-        )
+        *key, value = self._child_expressions(node, depth)  # only `{for ... : key => value}` has a key
+        if_clauses = _children_of_type(node, "for_cond")
+        condition = self._child_expressions(if_clauses[0], depth)[0] if if_clauses else None
         source = self._child_expressions(intro, depth)[0]
         groups = bool(_children_of_type(node, "ellipsis"))
         return For(self._loop_names(intro), source, value, key[0] if key else None, condition, groups)
 
     def _loop_names(self, node: Node) -> tuple[str, str]:
         """Return the names of a loop's key, which may be empty, and of its item."""
-        names = ["", "", *map(self._text_of, _children_of_type(node, "identifier"))]
-        return names[-2], names[-1]
+        names = [self._text_of(child) for child in _children_of_type(node, "identifier")]
+        key_name = names[-2] if len(names) > 1 else ""
+        item_name = names[-1] if names else ""
+        return key_name, item_name
 
     def _template(self, node: Node, depth: int) -> Expression:
         """Return the expression of a quoted string or a heredoc."""
@@ -284,8 +292,13 @@ class _Reader:
         """Return the Marker of a `${...}` or `%{...}` node."""
         text = self._text_of(node)
         expression = next(iter(self._child_expressions(node, depth)), Broken())
-        strips = text[2:3] == "~", text[-2:-1] == "~"
-        return Marker(_DIRECTIVES[node.type], expression, self._loop_names(node), *strips)
+        return Marker(
+            _DIRECTIVES[node.type],
+            expression,
+            self._loop_names(node),
+            strips_before=text[2:3] == "~",
+            strips_after=text[-2:-1] == "~",
+        )
 
 
 def _marker_nodes(nodes: Sequence[Node]) -> Iterator[Node]:

@@ -38,6 +38,7 @@ def substitute(text: str, pattern: str, new: str, budget: Budget) -> str:
             **match.groupdict(),
             "$": "$",
         }
+        # The reference is `${name}` (group 1), `$name` (group 2), or `$$` for a literal dollar sign.
         return _GROUP.sub(lambda reference: groups.get(reference[1] or reference[2] or "$") or "", new)
 
     return compiled.sub(replacement, text)
@@ -74,12 +75,17 @@ def _max_paths(parsed: Any, length: int) -> int:
             min_repeats, max_repeats, repeated = argument
             inner_paths = _max_paths(repeated, length)
             max_repeats = min(max_repeats, max(length, min_repeats))
-            repeat_counts = max_repeats + 1 if min_repeats != max_repeats or max_repeats > length else 1
-            paths *= repeat_counts * inner_paths ** min(max_repeats, 64)
+            # The engine may try every number of repeats, and every inner path in each repeat.
+            is_fixed_count = min_repeats == max_repeats and max_repeats <= length
+            repeat_counts = 1 if is_fixed_count else max_repeats + 1
+            exponent = min(max_repeats, 64)  # 2 ** 64 is already over the limit
+            paths *= repeat_counts * inner_paths**exponent
         elif kind == "BRANCH":
-            paths *= sum(_max_paths(branch, length) for branch in argument[1])
+            _, branches = argument
+            paths *= sum(_max_paths(branch, length) for branch in branches)
         elif kind == "SUBPATTERN":
-            paths *= _max_paths(argument[-1], length)
+            *_, group_content = argument
+            paths *= _max_paths(group_content, length)
         elif kind.startswith(("ASSERT", "GROUPREF", "ATOMIC")):
             raise re.error("Terraform has no such construct")
         paths = min(paths, MAX_MATCH_ATTEMPTS + 1)

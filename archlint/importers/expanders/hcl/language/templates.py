@@ -42,10 +42,12 @@ def unescaped(text: str, is_heredoc: bool) -> str:
 
 def _unescape_match(match: re.Match[str]) -> str:
     """Return the text that a matched escape sequence means."""
-    if match[0][1] in "uU" and len(match[0]) > 2:
-        code = int(match[0][2:], 16)
+    escape = match[0]
+    is_code_point = escape.startswith(("\\u", "\\U")) and len(escape) > 2
+    if is_code_point:
+        code = int(escape[2:], 16)
         return "?" if 0xD800 <= code <= 0xDFFF else chr(code)  # a surrogate can't be encoded
-    return _ESCAPED.get(match[0], match[0][1:])
+    return _ESCAPED.get(escape, escape[1:])
 
 
 def template_of(pieces: list[str | Marker], is_indented: bool) -> Expression:
@@ -62,7 +64,8 @@ def template_of(pieces: list[str | Marker], is_indented: bool) -> Expression:
         return Literal(str(pieces[0]))
     if len(markers) == 1 and not any(texts):
         return markers[0].expression  # "${list}" is the list
-    return _parse_until_end(iter(pieces), 0)[0]
+    expression, _ = _parse_until_end(iter(pieces), depth=0)
+    return expression
 
 
 def _stripped_start(text: str) -> str:
@@ -80,10 +83,13 @@ def _stripped_end(text: str) -> str:
 def _dedented(texts: list[str]) -> list[str]:
     """Return the texts of a `<<-` heredoc without the indentation that all its lines share."""
     # Add temporary line breaks at both ends, so that `_INDENT` treats the first and last line like the rest.
-    texts = [f"\n{texts[0]}", *texts[1:-1], f"{texts[-1]}\n"] if len(texts) > 1 else [f"\n{texts[0]}\n"]
+    texts = list(texts)
+    texts[0] = "\n" + texts[0]
+    texts[-1] += "\n"
     # An "x" stands for each interpolation between the texts.
     joined = "x".join(texts)[:-1]
-    indent = min((len(match[1]) for match in _INDENT.finditer(joined) if match.end() < len(joined)), default=0)
+    line_indents = [len(match[1]) for match in _INDENT.finditer(joined) if match.end() < len(joined)]
+    indent = min(line_indents, default=0)
     texts = [_INDENT.sub(lambda match: "\n" + match[1][indent:], text) for text in texts]
     texts[0] = texts[0][1:]
     texts[-1] = texts[-1][:-1]

@@ -47,7 +47,7 @@ def json_text(value: Value) -> str:
 def encode(value: Value) -> Value:
     """Return a value as a JSON text, as `jsonencode` does. The text is YAML too, and remembers the value."""
     text = json_text(value)
-    return Value(text if is_known(value) else Unknown(text), None, links_of([value]), value)
+    return Value(text if is_known(value) else Unknown(text), links=links_of([value]), encodes=value)
 
 
 def is_yaml(name: str) -> bool:
@@ -79,6 +79,7 @@ def decode(text: Value) -> Value:
     except SourceError as error:
         raise EvaluationError from error
     value = value_of_part(documents[0]) if documents else Value(None)
+    # Origins in a temporary file mean nothing, so drop them by converting to plain data and back.
     return value if is_whole_file else from_plain_data(as_plain_data(value))
 
 
@@ -108,7 +109,7 @@ def _derived_from(value: Value, inputs: Value) -> Value:
         if isinstance(entries, OpenMap):
             entries.sources = (inputs,)
         return value.holding(entries)
-    # `NOT_KNOWN` keeps two images with the same inputs from counting as equal.
+    # Two unknown parts with the same inputs may still differ. The untraceable `NOT_KNOWN` keeps them from matching.
     return value.derived("decode", value, NOT_KNOWN, inputs)
 
 
@@ -116,15 +117,18 @@ def format_text(pattern: Value, *arguments: Value) -> Value:
     """Return the text that HCL's `format` makes from a pattern and its arguments."""
     if pattern.is_unknown:
         return Value(Unknown(), None, links_of(arguments))
-    parts, argument_number = [], 0
+    parts = []
+    argument_number = 0
     for index, piece in enumerate(_VERB.split(as_text(pattern))):
         # The pieces alternate between literal text and verbs such as `%s`.
         if index % 2 == 0 or piece == "%%":
             parts.append(Value("%" if index % 2 else piece))
             continue
+        verb = piece[-1]
+        # `%[2]s` names its argument, counted from 1. Other verbs take the next one.
         flags, _, position = piece[:-1].partition("[")
-        argument_number = int(position[:-1]) if position else argument_number + 1
-        parts.append(_format_verb(flags, piece[-1], arguments[argument_number - 1]))
+        argument_number = int(position.removesuffix("]")) if position else argument_number + 1
+        parts.append(_format_verb(flags, verb, arguments[argument_number - 1]))
     return joined(parts)
 
 
@@ -141,6 +145,7 @@ def _format_verb(flags: str, verb: str, value: Value) -> Value:
 
 def format_list(pattern: Value, *arguments: Value) -> Value:
     """Return the list that HCL's `formatlist` makes: one formatted text for each item of the list arguments."""
+    # A wholly unknown argument may be a list of any length.
     if any(argument.is_unknown and not argument.is_filled for argument in arguments):
         return Value(Unknown(), None, links_of(arguments))
     list_lengths = [len(argument.data) for argument in arguments if isinstance(argument.data, list)]
@@ -158,6 +163,7 @@ def format_list(pattern: Value, *arguments: Value) -> Value:
 
 def replace(text: str, old: str, new: str) -> str:
     """Return the text with `old` replaced by `new`. Raises LimitError if the result would be too large."""
+    # For the size limit, 16 characters count as one item.
     check_size(text.count(old) * len(new) / 16)
     return text.replace(old, new)
 

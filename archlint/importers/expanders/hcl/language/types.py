@@ -72,10 +72,11 @@ def _convert_object(type: ObjectOf, value: Value, evaluate: Evaluate) -> Value:
         name = str(key.data) if isinstance(key, Literal) else ""
         item = attributes.get(name, NULL)
         if name not in attributes and isinstance(attributes, OpenMap):
+            # The unknown part of the map may set this attribute.
             item = NOT_KNOWN.derived("index", candidates=attributes.sources or [NOT_KNOWN], key=Value(name))
         if isinstance(attribute_type, Call) and attribute_type.name == "optional" and attribute_type.arguments:
-            if item.data is None and len(attribute_type.arguments) > 1:
-                item = evaluate(attribute_type.arguments[1]).at(origin)
-            attribute_type = attribute_type.arguments[0]
+            attribute_type, *defaults = attribute_type.arguments  # `optional(TYPE, DEFAULT)`
+            if item.data is None and defaults:
+                item = evaluate(defaults[0]).at(origin)
         entries[name] = converted(attribute_type, item, evaluate)
     return Value(entries, value.origin)

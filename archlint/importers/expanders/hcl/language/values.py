@@ -139,6 +139,7 @@ class Value:
     @property
     def is_filled(self) -> bool:
         """Return whether the value is unknown, but certainly neither null nor empty."""
+        # A bare `GAP` may be anything. Any other text has a known part or refers to a resource's attribute.
         return isinstance(self.data, Unknown) and self.data.text != GAP
 
     @property
@@ -219,7 +220,10 @@ def without_gaps(text: str) -> str:
 
 
 def text_with_tokens(text: str) -> Value:
-    """Return a text as an unknown value, with a gap for each pipeline token."""
+    """Return a text as an unknown value, with a gap for each pipeline token.
+
+    A token is a placeholder that a pipeline replaces, so `db-__env__` becomes `db-${?}`.
+    """
     template = GAP if is_set_by_pipeline(text) else TOKEN.sub(GAP, text)
     return Value(Unknown(template, derivation=Derivation(_REPLACE_TOKENS, (Value(text),))))
 
