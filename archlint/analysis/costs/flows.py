@@ -47,7 +47,7 @@ class _SingleFlowTraffic(AssumedTraffic):
         assert flow.entry is not None
         self.flow = flow
         added = defaultdict[Component, Traffic](Traffic)
-        if not self._flows_count(flow.entry):  # the entry's load comes from its clients' calls, not its flows
+        if not self._has_flow_with_rate(flow.entry):  # the entry's load comes from its clients' calls, not its flows
             for call in flow.entry.incoming_calls:
                 if isinstance(call.caller, Client):
                     self._add_call(call, added)
@@ -111,8 +111,9 @@ class _LoadByFlow:
             for inflow in traffic.inflows:
                 self._outflows[inflow.source].append((target, inflow))
             nonzero_inflows = [inflow for inflow in traffic.inflows if self._baseline[inflow.source].total.value]
-            nonzero_rates = [(rate, access) for rate, access in traffic.constant if rate]
-            self._without_flows[target] = Traffic(nonzero_rates, nonzero_inflows)
+            self._without_flows[target] = Traffic(
+                [(rate, access) for rate, access in traffic.constant if rate], nonzero_inflows
+            )
 
     def by(self, flow: Flow) -> Iterator[tuple[Component, str, float]]:
         """Yield the requests per second that the flow adds, by component and part: total, reads or writes."""

@@ -113,7 +113,7 @@ def _nearest_guess(raised: Raised, guessed: Mapping[System, list[Path]]) -> Depe
     element = raised.finding.at
     component = element.component or getattr(element, "entry", None)
     edges = (*component.incoming, *component.outgoing) if component else ()
-    guessed_edges = [edge for edge in edges if edge.item.path in guessed.get(edge.source.system, ())]
+    guessed_edges: list[Dependency] = [edge for edge in edges if edge.item.path in guessed.get(edge.source.system, ())]
     for edge in guessed_edges:
         if edge.item is element:
             return edge
