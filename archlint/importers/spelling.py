@@ -19,7 +19,9 @@ _BLANK = "\0"
 
 def name_pattern(name: str) -> re.Pattern[str]:
     """Return a pattern for the name of a production as a whole word: `prod-1` is not in `prod-10`."""
-    return re.compile(rf"{re.escape(name)}(?<![A-Za-z0-9]{re.escape(name)})(?![A-Za-z0-9])")
+    escaped = re.escape(name)
+    # The lookbehind follows the name, so that the search can skip ahead to a literal prefix.
+    return re.compile(rf"{escaped}(?<![A-Za-z0-9]{escaped})(?![A-Za-z0-9])")
 
 
 def without_name(text: str, name: str) -> str:
@@ -29,8 +31,9 @@ def without_name(text: str, name: str) -> str:
     because lengths have limits.
     """
     words = words_of(name)
-    has_only_labels = all(kind_of(word) or is_place(word) for word in words)
-    is_unambiguous = has_only_labels and len(words) > 1 and any(map(kind_of, words))
+    # `kind_of` recognises the word for an environment, such as `prod`. The name needs at least one.
+    has_only_environments_and_places = all(kind_of(word) or is_place(word) for word in words)
+    is_unambiguous = has_only_environments_and_places and len(words) > 1 and any(map(kind_of, words))
     return name_pattern(name).sub(_BLANK * len(name), text) if is_unambiguous else text
 
 
@@ -71,10 +74,12 @@ def spell_without_name(
     expanded = [file for file in files if isinstance(file, ExpandedFile)]
     parts = [part for file in expanded for part in file.documents]
     parts += (part for production in productions for part in _parts_of((), production))
-    values = [
-        (key, _shape(value), file_numbers.setdefault(file, len(file_numbers)), spans)
-        for key, value, file, *spans in entries_in(parts)
-    ]
+    # Values refer to their file by number, because its name may contain that of the production.
+    values = []
+    for key, value, file, *spans in entries_in(parts):
+        file_number = file_numbers.setdefault(file, len(file_numbers))
+        values.append((key, _shape(value), file_number, spans))
+
     charts = [_spell_chart(chart) for production in productions for chart in production.charts.values()]
     targets = [file.target for file in files if isinstance(file, AppliedObjects)]
     targets += (twin.target for production in productions for twin in production.twins)
@@ -89,6 +94,8 @@ def spell_without_name(
         *map(repr, contents.unread_inputs),
         *(entry.path for entry in contents.of("unread")),
     )
+
+    # In paths the name is always blanked, but in contents only if it can't mean anything else.
     pattern = name_pattern(name)
     return (
         *(without_name(text, name) for text in texts),

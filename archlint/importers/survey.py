@@ -36,8 +36,9 @@ class Surveyed:
 def reads_charts_as_releases(imported: Imported) -> bool:
     """Return whether all paths were folders that were searched for charts, so no chart was read as plain files."""
     assert imported.question is not None
-    sources, _ = imported.question
+    sources, _environment_choice = imported.question  # what the import was asked to read
     has_only_folders = all(imported.reads.is_folder(path) for source in sources for path in source.paths)
+    # The GitOps expander is the step that finds charts and renders their releases.
     return has_only_folders and all(gitops.expand in repository.expanded for repository in imported.repositories)
 
 
@@ -51,6 +52,7 @@ class Survey:
     """Surveys the productions in the folders that an import has searched, at the revision `tree`."""
 
     def __init__(self, imported: Imported, tree: Tree) -> None:
+        """Prepare to repeat an import's search, with the same sources and options, in the revision `tree`."""
         assert imported.question is not None
         self._asked, self._choice = imported.question
         self._repositories = imported.repositories
@@ -69,6 +71,7 @@ class Survey:
             repository = Repository(searched.named_as, self._opened, inventory, searched.exclude)
             repository.rendered_files = rendered_files
             expanded = {expander: repository.expand(expander) for expander in searched.expanded}
+            # Only the output of charts and overlays is serialised. For other formats, it is enough that they exist.
             deployed += spell_values(expanded.pop(gitops.expand), repository.production)
             has_other_formats |= any(expanded.values())
         return Surveyed(inventory.contents(has_deployment=True, decided={}), tuple(deployed), has_other_formats)
@@ -78,6 +81,7 @@ class Survey:
         inventory = Inventory(choose_production(self._choice, name, names))
         unused_draft = Draft(Origin(ParsedFile("", ""), 0, 0))
         search = Search(unused_draft, inventory, self._opened, self._repositories[0].exclude)
+        # Each step has an importer, its paths, and whether its format is detected automatically.
         steps = [(importer_of(source), ask.paths, ask.source == AUTO) for source, ask in sources_in_order(self._asked)]
         for step in steps:
             search.expand(*step)

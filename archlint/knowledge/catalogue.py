@@ -76,7 +76,7 @@ class Catalogue:
         return None if slug is None else self._technology(slug)
 
     def as_run(self, running: Running) -> Technology | None:
-        """Return a technology as it is run: for a variant, combined with what holds for the engine that it runs."""
+        """Return a technology merged with the engines that it is built on, such as RDS with PostgreSQL. Cached."""
         if running.lineage not in self._as_run:
             from archlint.knowledge.combining import as_variant
 
@@ -151,7 +151,9 @@ class Catalogue:
         # An entry with more than a slug names a variant, such as `rds-postgresql`.
         plain_names = sorted(known_name for known_name, entry in self._names.items() if len(entry) == 1)
         close = get_close_matches(name.partition("@")[0].lower(), plain_names, n=6, cutoff=0.8)  # some may be aliases
-        return tuple(dict.fromkeys(self._names[match][0] for match in (*close, *self._contained_names(name))))[:3]
+        matches = (*close, *self._contained_names(name))
+        slugs = [self._names[match][0] for match in matches]  # each entry starts with its slug
+        return tuple(dict.fromkeys(slugs))[:3]
 
     def _contained_names(self, name: str) -> list[str]:
         """Return the known names that are whole words of this one: the longest first, and a vendor's last."""
@@ -286,6 +288,7 @@ class Catalogue:
 
         for alias in technology.aliases:
             current_owner = names[alias][0] if alias in names else technology.slug
+            # A built-in technology's alias may be taken over, unless it is reserved. That file has one name per row.
             is_taken = current_owner in self._custom_slugs or [alias] in rows_of("reserved_names.txt")
             if current_owner != technology.slug and is_taken:
                 reason = (

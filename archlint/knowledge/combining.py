@@ -64,32 +64,16 @@ _CLIENT_SCOPES = frozenset({"consumer", "producer"})
 
 
 def as_variant(variant: Technology, engine: Technology) -> Technology:
-    """Return the variant with what it inherits from its engine, such as hard limits and vendor recommendations.
+    """Return a variant, such as Amazon RDS, with what it inherits from its engine, such as PostgreSQL.
 
-    A configurable limit only applies if the manifest sets it, because the provider has its own defaults.
-    Recommendations are dropped for measures that the variant limits itself. Producer and consumer defaults always
-    apply, because the team runs those clients.
+    Of the engine's defaults it inherits only those of consumers, because the team runs those clients.
     """
-    usual_limits = [limit for limit in variant.limits if variant.is_usual(limit.condition.mode)]
-    variant_ids = {limit.id for limit in usual_limits}
-    limited_measures = {limit.measure for limit in usual_limits if limit.measure is not None}
-    inherited = []
-    for limit in engine.limits:
-        if limit.provenance != "source" or limit.id in variant_ids:
-            continue
-        is_recommendation = limit.kind == "recommended" and limit.measure not in limited_measures
-        is_fixed = limit.key is None and (limit.kind == "hard" or is_recommendation)
-        if is_fixed or limit.scope in _CLIENT_SCOPES:
-            inherited.append(limit)
+    inherited = _inherited_limits(variant, engine)
     variant_default_keys = {default.key for default in variant.defaults}
     consumer_defaults = [
         default for default in engine.defaults if default.of == "consume" and default.key not in variant_default_keys
     ]
-    inherited += [
-        _as_inherited_default(limit, variant)
-        for limit in engine.limits
-        if limit.kind == "default" and limit.key is not None and limit not in inherited
-    ]
+
     return variant._replace(
         limits=(*variant.limits, *inherited),
         defaults=(*variant.defaults, *consumer_defaults),
@@ -109,9 +93,37 @@ def as_variant(variant: Technology, engine: Technology) -> Technology:
     )
 
 
+def _inherited_limits(variant: Technology, engine: Technology) -> list[Limit]:
+    """Return the limits of an engine, such as PostgreSQL, that also apply to a variant, such as Amazon RDS."""
+    usual_limits = [limit for limit in variant.limits if variant.is_usual(limit.condition.mode)]
+    overridden_ids = {limit.id for limit in usual_limits}
+    limited_measures = {limit.measure for limit in usual_limits if limit.measure is not None}
+
+    # Documented limits carry over unchanged if no setting changes them, or if they are in the team's own clients.
+    unchanged = []
+    for limit in engine.limits:
+        is_documented = limit.provenance == "source"
+        if not is_documented or limit.id in overridden_ids:
+            continue
+        is_relevant_advice = limit.kind == "recommended" and limit.measure not in limited_measures
+        is_fixed = limit.key is None and (limit.kind == "hard" or is_relevant_advice)
+        if is_fixed or limit.scope in _CLIENT_SCOPES:
+            unchanged.append(limit)
+
+    # A configurable limit only applies if the manifest sets it, because the provider has its own defaults.
+    configurable = [
+        _as_inherited_default(limit, variant)
+        for limit in engine.limits
+        if limit.kind == "default" and limit.key is not None and limit not in unchanged
+    ]
+    return unchanged + configurable
+
+
 def _as_inherited_default(limit: Limit, variant: Technology) -> Limit:
-    """Return an engine's default as one that only binds if it is set. A provider looks after companion settings."""
-    if limit.raising is not None and variant.machines in ("rented", "none"):
+    """Return an engine's default limit for a variant, where it applies only if the manifest sets its key."""
+    is_managed_by_provider = variant.machines in ("rented", "none")
+    if limit.raising is not None and is_managed_by_provider:
+        # The provider takes care of the extra steps that raising the limit requires.
         limit = limit._replace(raising=limit.raising._replace(requires=""))
     return limit._replace(if_set=True)
 

@@ -32,7 +32,7 @@ def compiled(file: Path, text: str) -> Any:
 
 
 def _checksum_line(text: str, rest: bytes) -> bytes:
-    """Return the first line of a compiled file, from its YAML and its other lines."""
+    """Return `[CHECKSUM,`, which opens the JSON array of a compiled file. It covers the YAML `text` and the `rest`."""
     # The other lines count too, because git merges these files by keeping the lines of both sides.
     return b"[%d," % crc32(rest, crc32(text.encode()))
 
@@ -51,6 +51,7 @@ def write_compiled(folder: Path, files: Iterable[Path]) -> None:
             if data.keys().isdisjoint(("limits", "prices", "capacities", "latencies")):
                 continue
             data = {key: value for key, value in data.items() if not key.startswith("x-")}
+        # The file is the array `[checksum, data]`, and the checksum line has its opening bracket.
         rest = f"{_json_in_rows(data)}]\n".encode()
         (folder / f"{file.stem}.json").write_bytes(_checksum_line(text, rest) + b"\n" + rest)
 

@@ -123,7 +123,10 @@ def _pad_version(parts: list[int]) -> tuple[int, ...]:
 
 
 def _meets_bound(bound: str, line: tuple[tuple[int, ...], tuple[int, ...]]) -> bool | None:
-    """Return whether a line of releases meets a bound such as `>=16.3`; None if only a part of the line does."""
+    """Return whether a line of releases meets a bound such as `>=16.3`; None if only a part of the line does.
+
+    `line` is a half-open range of versions: `16` is the line from 16.0 up to 17.0.
+    """
     match = _BOUND.fullmatch(bound)
     if match is None:
         raise ValueError(f"invalid version constraint `{bound}`")
@@ -136,12 +139,12 @@ def _meets_bound(bound: str, line: tuple[tuple[int, ...], tuple[int, ...]]) -> b
     at_least = {">=": low, ">": high, "==": low}.get(operator)
     below = {"<": low, "<=": high, "==": high}.get(operator)
     # Each side of the bound holds if the whole line is inside it, and fails if the whole line is outside it.
-    return _all_of(
-        [
-            _verdict(at_least is None or line_start >= at_least, at_least is not None and line_end <= at_least),
-            _verdict(below is None or line_end <= below, below is not None and line_start >= below),
-        ]
-    )
+    verdicts = []
+    if at_least is not None:
+        verdicts.append(_verdict(holds=line_start >= at_least, fails=line_end <= at_least))
+    if below is not None:
+        verdicts.append(_verdict(holds=line_end <= below, fails=line_start >= below))
+    return _all_of(verdicts)
 
 
 def _verdict(holds: bool, fails: bool) -> bool | None:

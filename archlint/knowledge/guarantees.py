@@ -83,7 +83,10 @@ class Ruling(NamedTuple):
     @property
     def holds(self) -> bool:
         """Return whether a guarantee gives the capability, and none takes it away or is undecided."""
-        return not self.lost and not self.undecided and any(not reason.guarantee.exception for reason in self.kept)
+        if self.lost or self.undecided:
+            return False
+        # An entry marked `exception` can only take the capability away, so keeping it isn't enough.
+        return any(not reason.guarantee.exception for reason in self.kept)
 
 
 def rule_on(guarantees: Iterable[Guarantee], configured: Callable[[str], Sequence[object]]) -> Ruling:
@@ -96,29 +99,39 @@ def rule_on(guarantees: Iterable[Guarantee], configured: Callable[[str], Sequenc
     lost: list[Reason] = []
     undecided: list[str] = []
     for guarantee in guarantees:
-        # A sufficient guarantee needs its preconditions on every client. Any other applies if one client meets them.
-        quantifier = all if guarantee.given else any
-        preconditions = (((configured(key) or [None]), pattern) for key, pattern in guarantee.needed_settings)
-        if not all(
-            quantifier(setting is not None and matches(setting, pattern) for setting in settings)
-            for settings, pattern in preconditions
-        ):
+        if guarantee.when and not _meets_preconditions(guarantee, configured):
             continue
+        is_sufficient = guarantee.given  # if it holds, it settles the matter; if not, later guarantees decide
+
         values = (guarantee.key and configured(guarantee.key)) or [None]
         failing = [value for value in values if not guarantee.is_kept_by(guarantee.default if value is None else value)]
         failing.sort(key=lambda value: value is None)  # explicit values before the default
         uses_unknown_default = guarantee.default == UNKNOWN and None in values
         fails_explicitly = bool(failing) and failing[0] is not None
-        is_given = guarantee.given if guarantee.key is None else not failing
+        # A guarantee without a setting has a fixed outcome.
+        holds = guarantee.given if guarantee.key is None else not failing
+
         if guarantee.key is not None and uses_unknown_default and not fails_explicitly:
             undecided.append(guarantee.key)
-        elif is_given:
+        elif holds:
             kept.append(Reason(guarantee, values[0]))
-            if guarantee.given:
+            if is_sufficient:
                 break
-        elif not guarantee.given:
+        elif not is_sufficient:
             lost.append(Reason(guarantee, next(iter(failing), None)))
     return Ruling(tuple(kept), tuple(lost), tuple(undecided))
+
+
+def _meets_preconditions(guarantee: Guarantee, configured: Callable[[str], Sequence[object]]) -> bool:
+    """Return whether the clients set each `key=value` that a guarantee depends on."""
+    # A guarantee that is sufficient on its own needs them on every client. Any other applies if one client has them.
+    is_sufficient = guarantee.given
+    quantifier = all if is_sufficient else any
+    for key, pattern in guarantee.needed_settings:
+        values = configured(key) or [None]
+        if not quantifier(value is not None and matches(value, pattern) for value in values):
+            return False
+    return True
 
 
 def matches(value: object, pattern: str) -> bool:

@@ -92,7 +92,8 @@ class _PlainDataBuilder:
 
 def _scalar_value(event: Any) -> Any:
     if event.tag is None or event.tag == "!":
-        return resolve(event.value) if event.implicit[0] else event.value
+        is_unquoted = event.implicit[0]
+        return resolve(event.value) if is_unquoted else event.value
     try:
         return tagged(event.value, event.tag)
     except ValueError:

@@ -50,7 +50,7 @@ class FieldQuestion:
         return text.replace("{key}", key).replace("{target}", target).replace("{name}", name)
 
     def at_stake(self, work: str = DEFAULT_WORK) -> str:
-        """Return the `stake` with this noun for the component's work."""
+        """Return the sentence on what a bad answer would break. `work` is what the component handles: "request"."""
         return self.stake.replace("{work}", work)
 
     def in_full(self, name: str) -> str:
@@ -118,8 +118,10 @@ class OrdinaryAnswer:
 
     @property
     def is_typical_risk(self) -> bool:
-        """Return whether many systems give this answer, and it decides one of the three risks."""
-        return self.topic in RISKS and self.raised_by in ("own", "most", "any") and not self.is_routine
+        """Return whether this is a common answer on a main risk, such as duplicates, and its question isn't routine."""
+        # The question arises from the system's own structure, or in most or all systems, as opposed to some or few.
+        is_widespread = self.raised_by in ("own", "most", "any")
+        return self.topic in RISKS and is_widespread and not self.is_routine
 
 
 @cache
@@ -127,6 +129,7 @@ def ordinary_answers() -> tuple[OrdinaryAnswer, ...]:
     """Return the answers in their order: of two that give equally bad findings, the earlier is asked first."""
     answers = []
     for answer in map(_ordinary_answer, rows_of("ordinary_answers.tsv")):
+        # A row with the value `X, rarely Y` gives two answers, and only few systems give the second.
         typical, _, rare = answer.value.partition(", rarely ")
         if rare:
             answers += [replace(answer, value=typical), replace(answer, value=rare, raised_by="few")]
@@ -136,6 +139,10 @@ def ordinary_answers() -> tuple[OrdinaryAnswer, ...]:
 
 
 def _ordinary_answer(row: list[str]) -> OrdinaryAnswer:
+    """Parse a row of `ordinary_answers.tsv`: an answer that archlint tries for an unset field.
+
+    `when` says when to try it: where a check `missed` the field, `always`, or `paired` with the row above.
+    """
     topic, raised_by, group, subject, field, value, codes, when, risky_side, stake, *technologies = row
     return OrdinaryAnswer(
         topic=topic,
@@ -155,14 +162,17 @@ def _ordinary_answer(row: list[str]) -> OrdinaryAnswer:
 
 @cache
 def checks_of_risks() -> frozenset[str]:
-    """Return the codes of the checks that read an answer on one of the three risks, for any technology."""
+    """Return the codes of the checks on duplicates, single points of failure and partitions.
+
+    They come from the table of typical answers, without the rows that are limited to certain technologies.
+    """
     answers = (answer for answer in ordinary_answers() if answer.topic in RISKS and not answer.technologies)
     return frozenset(code for answer in answers for code in answer.codes)
 
 
 @cache
 def joint_questions() -> dict[str, JointQuestion]:
-    """Return the question of each group of ordinary answers."""
+    """Return the questions that ask several components for one fact, by the name of their group."""
     rows = rows_of("joint_questions.tsv")
     return {
         group: JointQuestion(text, conjunction, asked == "once", rank == "routine")
@@ -191,6 +201,7 @@ def _field_question(row: Sequence[str], texts: Mapping[str, str]) -> FieldQuesti
     explanation, *values = optional or [""]
     if explanation == "yes/no":
         explanation = YES_OR_NO
+    # A text of the form `=ROUTE` reuses the question of that route.
     kind = text.removeprefix(_SAME_AS) if text.startswith(_SAME_AS) else route
     question = FieldQuestion(
         kind, texts[kind], place, example, stake, int(harm), int(when), who, explanation, tuple(values or [EXAMPLE])

@@ -53,9 +53,14 @@ def run_as(written_name: str, mode: str | None, names: Names, variants: Variants
     mode = mode and plain_mode(mode)
     meaning = named_by(name, names)
     engines = _engines(meaning.slug, variants)
-    mode, engine = (
-        _mode_and_engine(meaning, mode, engines, names) if engines.others else (mode or meaning.mode, engines.usual)
-    )
+    has_choice_of_engines = bool(engines.others)
+    if has_choice_of_engines:
+        mode, engine = _mode_and_engine(meaning, mode, engines, names)
+    else:
+        mode = mode or meaning.mode
+        engine = engines.usual
+
+    # The lineage lists what each technology is built on, such as ("rds", "postgresql").
     lineage = [meaning.slug]
     while engine is not None and engine not in lineage:
         lineage.append(engine)
@@ -84,12 +89,15 @@ def _mode_and_engine(
     """Return the mode of a variant, and the engine that runs in that mode.
 
     A manifest may declare the engine as the mode, by any of its names: `mode: postgres` of Amazon RDS.
+
+    Otherwise, what the technology's name implies (`meaning`) wins over the declared mode and the usual engine.
     """
     if declared_mode is not None:
         declared_meaning = named_by(declared_mode.lower(), names)
         declared_engine = declared_meaning.engine or declared_meaning.slug
         for mode, engine in engines.others:
-            if declared_mode == (mode and plain_mode(mode)) or engine == declared_engine:
+            names_this_mode = mode is not None and declared_mode == plain_mode(mode)
+            if names_this_mode or engine == declared_engine:
                 return mode, engine
         if meaning.mode is None:
             return declared_mode, meaning.engine or engines.usual

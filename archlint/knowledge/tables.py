@@ -63,13 +63,14 @@ _PROVIDERS = {"aws": ("aws", "amazon"), "google": ("google", "gcp"), "azurerm": 
 
 
 def usual_names(technology: Technology) -> dict[str, Row]:
-    """Return the implicit names of a technology: its images (`cp-kafka`), and its name after the provider's.
+    """Return a technology's implicit names: its images (`cp-kafka`), or its names with a provider prefix (`aws-sqs`).
 
     A technology with an image gets no provider prefix, because it also runs elsewhere: `azure-redis` may be another
     service.
     """
     signs = technology.signs
     names = {name: _trimmed_row(technology.slug) for image in signs.images for name in _name_of_image(image)}
+    # Both `aws_sqs_queue` and `AWS::SQS::Queue` give the provider `aws`.
     providers = {type.lower().replace("::", "_").partition("_")[0] for type in signs.resources}
     prefixes = [prefix for provider in sorted(providers) for prefix in _PROVIDERS.get(provider, ())]
     if signs.images or any(technology.slug.startswith(f"{prefix}-") for prefix in prefixes):
@@ -90,7 +91,7 @@ def _name_of_image(image: str) -> Iterator[str]:
 
 
 def engines_of(technology: Technology) -> Row | None:
-    """Return the fields of `running.Engines` for a variant; None if the technology is not a variant."""
+    """Return a technology's default engine and its (mode, engine) alternatives, or None if it is built on none."""
     others = tuple((variant.mode, variant.runs) for variant in technology.variants if variant.runs is not None)
     return (technology.variant_of, others) if technology.variant_of or others else None
 
@@ -162,7 +163,7 @@ def write_tables(folder: Path) -> None:
 
 
 def setting_names(technology: Technology) -> tuple[str, str]:
-    """Return the names of a technology's settings and modes as they are compared, and its prefixes of variables."""
+    """Return two space-separated lists: normalised setting and mode names, and environment variable prefixes."""
     keys = (*technology.settings, *technology.keys())
     names = {plain(name) for key in keys for name in (key.key, *key.names)} | set(map(plain, technology.modes))
     return " ".join(sorted(names)), " ".join(technology.variables)
@@ -173,7 +174,8 @@ def _keys_by_meaning(technologies: list[Technology]) -> dict[str, Row]:
     rows: dict[str, Row] = {}
     for key in dict.fromkeys(key for technology in technologies for key in technology.settings):
         if key.means is not None:
-            rows[key.means] = (*rows.get(key.means, ()), _trimmed_row(*key._replace(means=None)))
+            row = _trimmed_row(*key._replace(means=None))  # the table's key already has the meaning
+            rows[key.means] = (*rows.get(key.means, ()), row)
     return rows
 
 

@@ -154,7 +154,9 @@ class Limit(NamedTuple):
     @property
     def movable(self) -> bool:
         """Return whether a manifest's settings may change the value, or take the limit away."""
-        return self.raisable or self.per_key is not None or self.lifted_by is not None or bool(self.shard_counts)
+        scales_with_setting = self.per_key is not None
+        can_be_switched_off = self.lifted_by is not None
+        return self.raisable or scales_with_setting or can_be_switched_off or bool(self.shard_counts)
 
     @property
     def is_set_by_account(self) -> bool:
@@ -238,7 +240,9 @@ class ChartLayout(NamedTuple):
     @property
     def fails_over(self) -> bool:
         """Return whether it can have several pods, none of which is a fixed primary."""
-        return bool(self.counts) and self.section not in ("primary", "master")
+        has_pod_count_setting = bool(self.counts)
+        has_fixed_primary = self.section in ("primary", "master")  # the key of its Helm values
+        return has_pod_count_setting and not has_fixed_primary
 
 
 class ChartFacts(NamedTuple):
@@ -414,12 +418,12 @@ class Technology(NamedTuple):
 
     @property
     def has_compared_limits(self) -> bool:
-        """Return whether a manifest value is compared with one of its limits, or with a default time."""
+        """Return whether checks have anything to compare a manifest with: a measurable limit or a job timeout."""
         return any(limit.measure is not None for limit in self.limits) or bool(self.consumer_times)
 
     @property
     def consumer_times(self) -> dict[str, float]:
-        """Return the seconds of each default time of a job library that checks compare, by its key."""
+        """Return a job library's default visibility timeout and retry period in seconds, by key."""
         keys = (VISIBILITY_TIMEOUT, RETRY_PERIOD)
         return {default.key: float(default.value) for default in self.defaults if default.key in keys}
 
@@ -455,7 +459,7 @@ class Technology(NamedTuple):
         if self.plans.names:
             return tier in self.plans.names
         tiers = {limit.condition.tier for limit in self.limits if limit.measure and limit.condition.tier}
-        # A single tier is an exception, so any other word says that its limits do not hold.
+        # If the limits name only one tier, such as Fargate for ECS, every other tier is known to be free of them.
         return tier in tiers or len(tiers) < 2
 
     def limits_named(self, limit_id: str) -> tuple[Limit, ...]:
@@ -463,9 +467,9 @@ class Technology(NamedTuple):
         return tuple(limit for limit in self.limits if limit.id == limit_id)
 
     def applicable(self, setting: Setting) -> Applicable:
-        """Return the limits that bind in a setting, and those that might.
+        """Return the limits that apply to a mode, version and tier, and those that depend on one that isn't set.
 
-        An entry of provenance `framework` counts only if no source has a limit with its id.
+        If no mode is set, the limits of unusual modes are left out.
         """
         setting = self.completed(setting)
         verdicts = [
@@ -479,9 +483,10 @@ class Technology(NamedTuple):
         )
 
     def with_keys_set(self, keys: frozenset[str], setting: Setting) -> Technology:
-        """Return the technology with the `if_set` limits of these keys switched on.
+        """Return the technology as it is when a manifest sets these configuration keys.
 
-        A key for which another limit already binds is skipped.
+        A limit marked `if_set` is dormant until its key is set, and clearing the mark activates it. It stays dormant if
+        another limit already applies to that key.
         """
         unbound_keys = keys - {limit.key for limit in self.applicable(setting).decided}
         return self._replace(
@@ -513,15 +518,15 @@ class Technology(NamedTuple):
         conditions += [default.condition for default in self.defaults]
         tiers = list(self.plans.names) or sorted({condition.tier for condition in conditions if condition.tier})
         if len(tiers) == 1 and not self.plans.names:
-            tiers.append(_OTHER_TIER)  # a single tier is an exception, such as Fargate for ECS
+            tiers.append(_OTHER_TIER)  # a lone tier, such as Fargate for ECS, implies an unnamed alternative
         versions = _sample_versions([condition.versions for condition in conditions if condition.versions is not None])
-        return tuple(
-            Setting(mode, version, tier)
-            for mode in _declared_or_all(setting.mode, list(self.usual_modes or self.modes))
-            for version in _declared_or_all(setting.version, versions)
-            if mode is None or mode not in self.modes or self.modes[mode].admits(version) is not False
-            for tier in _declared_or_all(setting.tier, tiers)
-        )
+        combinations = []
+        for mode in _declared_or_all(setting.mode, list(self.usual_modes or self.modes)):
+            for version in _declared_or_all(setting.version, versions):
+                if mode is not None and mode in self.modes and self.modes[mode].admits(version) is False:
+                    continue  # this version doesn't have the mode
+                combinations += [Setting(mode, version, tier) for tier in _declared_or_all(setting.tier, tiers)]
+        return tuple(combinations)
 
     def defaults_in(self, setting: Setting) -> tuple[Default, ...]:
         """Return the defaults that certainly hold in a setting."""
@@ -529,7 +534,11 @@ class Technology(NamedTuple):
         return tuple(default for default in self.defaults if default.condition.holds(setting))
 
     def _candidate_limits(self) -> tuple[Limit, ...]:
-        """Return the limits that may bind: not `if_set`, and of provenance `framework` only without a sourced twin."""
+        """Return the limits that may apply by default.
+
+        This leaves out those that only apply once a manifest sets their key (`if_set`), and rules of thumb for which a
+        documented limit (provenance `source`) has the same id.
+        """
         sourced_ids = {limit.id for limit in self.limits if limit.provenance == "source"}
         return tuple(
             limit
@@ -545,9 +554,14 @@ def _for_plan(limits: tuple[Limit, ...], plan: str | None) -> list[Limit]:
     Where a limit has an unconditional entry, the plan's own entry replaces it and other plans' entries are dropped.
     Other limits are returned unchanged.
     """
-    general = {limit.id for limit in limits if not any(limit.condition)}
-    plan_by_id = {limit.id: plan for limit in limits if limit.condition.tier == plan}
-    return [limit for limit in limits if limit.id not in general or limit.condition.tier == plan_by_id.get(limit.id)]
+    unconditional_ids = {limit.id for limit in limits if not any(limit.condition)}
+    ids_of_plan = {limit.id for limit in limits if limit.condition.tier == plan}
+    applicable = []
+    for limit in limits:
+        wanted_tier = plan if limit.id in ids_of_plan else None
+        if limit.id not in unconditional_ids or limit.condition.tier == wanted_tier:
+            applicable.append(limit)
+    return applicable
 
 
 def _declared_or_all(declared: str | None, known: list[str]) -> list[str | None]:
@@ -558,9 +572,10 @@ def _declared_or_all(declared: str | None, known: list[str]) -> list[str | None]
 
 
 def _sample_versions(ranges: list[VersionRange]) -> list[str]:
-    """Return one version from each group that the ranges distinguish, the oldest first.
+    """Return sample versions that cover the cases which the ranges distinguish, the oldest first.
 
-    The oldest named version represents all before it, unless a range holds only for those.
+    `>=2` and `>=4` give 2, 4 and a very high version. A range such as `<2`, which holds only before the oldest bound,
+    adds version 0.
     """
     bounds = sorted({bound for version_range in ranges for bound in version_range.bounds}, key=first_release)
     if not bounds:

@@ -51,8 +51,10 @@ def supplied_by(data: dict[str, object], path: Path) -> Path | None:
     defaults = data.get("defaults")
     if not isinstance(defaults, dict):
         return None
-    for kind, start in _defaults_reaching(data, path):
-        supplied = _supplied_prefix(value_at(data, path[:start]), defaults.get(kind), path[start:])
+    for kind, element_depth in _defaults_reaching(data, path):
+        element = value_at(data, path[:element_depth])
+        field_path = path[element_depth:]
+        supplied = _supplied_prefix(element, defaults.get(kind), field_path)
         if supplied:
             return ("defaults", kind, *supplied)
     return None
@@ -106,7 +108,10 @@ def _takes_defaults(section: str, call: object) -> bool:
     """
     if not isinstance(call, dict) or call.get("async") is True:
         return False
-    return section != "services" or not any(key in call for key in _BACKGROUND_KEYS)
+    if section != "services":
+        return True
+    runs_in_background = any(key in call for key in _BACKGROUND_KEYS)
+    return not runs_in_background
 
 
 def _defaults_reaching(data: dict[str, object], path: Path) -> Iterator[tuple[str, int]]:
@@ -138,7 +143,11 @@ def _supplied_prefix(declared: object, default: object, rest: Path) -> Path:
         if not isinstance(declared, dict) or not isinstance(default, dict):
             return ()
         if part not in declared:
-            return rest[: depth + _existing_depth(default, rest[depth:])] if part in default else ()
+            # From here on, only the default can have the path.
+            if part not in default:
+                return ()
+            supplied_steps = _existing_depth(default, rest[depth:])
+            return rest[: depth + supplied_steps]
         declared = declared[part]
         default = default.get(str(part))
     return ()

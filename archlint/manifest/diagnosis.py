@@ -40,7 +40,7 @@ def diagnose(document: Document) -> Diagnosis:
     corrector.drop_second_targets()
     problems = [_warn_of_emptied_mapping(problem, tree) for problem in (*corrector.problems, *fixed)]
     problems.sort(key=lambda problem: document.spans.place_of(problem.path, problem.on))
-    return Diagnosis(problems, tree, not corrector.is_exhausted)
+    return Diagnosis(problems, tree, not corrector.is_at_suggestion_limit)
 
 
 def with_fix_of_null(problem: Problem, tree: CorrectedTree) -> Problem:
@@ -87,10 +87,12 @@ def _prefix_topics_with_broker(tree: CorrectedTree, targets: list[Path]) -> None
         return
     for target in dict.fromkeys(targets):
         for path, name in _topics_below(tree, target):
-            source = tree.at((*path[:-1], "from"))
-            nearest_broker = path[1] if path[0] == "brokers" else str(source).partition("/")[0]
+            # Prefer the broker that the reference is declared in, or else the one that its consumer reads from.
+            consumed_topic = tree.at((*path[:-1], "from"))
+            nearest_broker = path[1] if path[0] == "brokers" else str(consumed_topic).partition("/")[0]
+            # An example value names a made-up broker, so keep only its topic.
             topic = name.rpartition("/")[2] if path in tree.examples else name
-            meant = meant_topic(topic, brokers, str(nearest_broker))
+            meant = meant_topic(topic, brokers, near=str(nearest_broker))
             tree.put(path, meant)
             # The files of a live manifest may have more brokers.
             is_unambiguous = not reads_files(tree.data) and meant == only_topic(name, brokers)
@@ -109,6 +111,7 @@ def _topics_below(tree: CorrectedTree, path: Path) -> list[tuple[Path, str]]:
     slot = MANIFEST.below(path)
     if slot is None or value == "none":
         return []
+    # A short form stands for its main field: `publishes: [a/b]` means `publishes: [{to: a/b}]`.
     field = slot.main_field or slot
     if field.holder is None or not field.is_reference:
         return []

@@ -159,9 +159,10 @@ def component_of(route: str) -> tuple[str, ...]:
 def item_of(route: str, list_keys: Container[str]) -> RouteItem | None:
     """Return the first item of one of these lists that a route leads through, or None."""
     for match in re.finditer(_ITEM, route):
-        if match[1] in list_keys:
+        list_key, name, ordinal = match.groups()  # `calls[db#2]` gives `calls`, `db` and `#2`
+        if list_key in list_keys:
             below = route[match.end() :].removeprefix(".")
-            return RouteItem(match[1], match[2], twin=match[3], name_offset=match.start(2), step=match[0], below=below)
+            return RouteItem(list_key, name, twin=ordinal, name_offset=match.start(2), step=match[0], below=below)
     return None
 
 
@@ -184,6 +185,7 @@ def first_key(route: str) -> str:
 def item_route(route: str) -> str:
     """Return a route up to its last list item, or "" if it leads through no list."""
     steps = _steps_as_written(route)
+    # A list item looks like `calls[db]`. A step that starts with a bracket, `["a.b"]`, is a quoted key.
     while steps and (steps[-1].startswith("[") or not steps[-1].endswith("]")):
         steps.pop()
     return "".join(steps)
@@ -205,8 +207,11 @@ def _is_quoted_key(token: str, parent: str) -> bool:
 
     An item's name is only quoted if it has to be, so unnecessary quotes indicate a key.
     """
+    if not token.startswith('["'):
+        return False
     name = token[2:-2]
-    return token.startswith('["') and (_bracket_name(name) == name or parent.removeprefix(".") == "settings")
+    has_unnecessary_quotes = _bracket_name(name) == name
+    return has_unnecessary_quotes or parent.removeprefix(".") == "settings"  # `settings` is never a list
 
 
 def _unquoted(step: str) -> str:
@@ -280,8 +285,10 @@ def _key_text(key: str) -> str:
 def _item_text(index: int, items: Any, ordinals: Ordinals) -> str:
     """Return how a route names an item of a list: by its name if it has one, else by its index."""
     name = item_name(_child(items, index))
+    # A name with a credential, such as a URL with a password, must not be printed.
     if name is None or (not _NAME.fullmatch(name) and _holds_credentials(name)):
         return f"[{index}]"
+    # Items of the same name are numbered, as in `[db#2]`. The numbers are cached for each list.
     twin_numbers = ordinals.get(id(items))
     if twin_numbers is None:
         twin_numbers = ordinals[id(items)] = _twin_numbers(items)
@@ -340,7 +347,10 @@ def _parse_key(text: str, position: int) -> tuple[FieldPathStep, int]:
 
 
 def _parse_bracket(text: str, opened: int) -> tuple[FieldPathStep, int]:
-    """Parse `[...]` that opens at a position, and return the part and the position after it."""
+    """Parse `[...]` that opens at a position, and return the part and the position after it.
+
+    The forms are `[*]`, `[0]`, `[db]`, `["a b"]`, and `[db#2]` for the second item named `db`.
+    """
     position = opened + 1
     quoted = text.startswith('"', position)
     if quoted:
@@ -356,11 +366,12 @@ def _parse_bracket(text: str, opened: int) -> tuple[FieldPathStep, int]:
         if _DIGITS.fullmatch(name):
             step = FieldPathStep(index=_parse_index(name, opened + 2), bracketed=True)
             return step, _skip_closing_bracket(text, position)
-    twin = _TWIN.match(text, position)
-    if twin is None:
+    ordinal_match = _TWIN.match(text, position)
+    if ordinal_match is None:
         return FieldPathStep(name, bracketed=True, quoted=quoted), _skip_closing_bracket(text, position)
-    ordinal = _parse_index(twin[1], twin.start(1) + 1)
-    return FieldPathStep(name, bracketed=True, twin=ordinal, quoted=quoted), _skip_closing_bracket(text, twin.end())
+    ordinal = _parse_index(ordinal_match[1], ordinal_match.start(1) + 1)
+    step = FieldPathStep(name, bracketed=True, twin=ordinal, quoted=quoted)
+    return step, _skip_closing_bracket(text, ordinal_match.end())
 
 
 def _parse_quoted(text: str, position: int) -> tuple[str, int]:
@@ -393,7 +404,10 @@ def _step(part: FieldPathStep, data: Any) -> str | int | None:
 
 
 def _matching_steps(part: FieldPathStep, data: Any) -> Iterator[str | int]:
-    """Yield the keys or indexes of `data` that a part of a route matches."""
+    """Yield the keys or indexes of `data` that a part of a route matches.
+
+    An ordinal above 1 (`twin`, as in `[db#2]`) never matches in a mapping, whose keys are unique.
+    """
     if isinstance(data, dict):
         if part.any:
             yield from data
@@ -404,10 +418,12 @@ def _matching_steps(part: FieldPathStep, data: Any) -> Iterator[str | int]:
 
 
 def _matching_indexes(part: FieldPathStep, data: list[Any]) -> Iterator[int]:
+    """Yield the list indexes that a step selects: `[*]`, `[3]`, `[db]`, or `[db#2]` for the second item named `db`."""
     if part.any:
         yield from range(len(data))
     elif part.index is not None:
-        yield from range(part.index, min(part.index + 1, len(data)))
+        if part.index < len(data):
+            yield part.index
     else:
         named = [index for index, item in enumerate(data) if item_name(item) == part.name]
         yield from named[part.twin - 1 : part.twin]
@@ -447,6 +463,7 @@ def _missing_part_error(parts: Sequence[FieldPathStep], index: int, data: Any, t
         names = [key for key in data if isinstance(key, str)]
     else:
         return FieldPathError(f"{where} is a single value, so it has no `{part}`")
+    # The user may have written a name such as `orders.v1` without quotes, so it was split into steps.
     rest = f"{route_text(parts[index:])}."
     if dotted := next((name for name in names if "." in name and rest.startswith(f"{name}.")), None):
         return FieldPathError(f"{where} has no `{part}`; write a name with a dot as `{_key_text(dotted)}`")

@@ -86,7 +86,8 @@ class CountOrShare(Quantity):
     """Annotation: a count of instances (an int) or a percentage of them (a Share)."""
 
     def read(self, value: object) -> int | Share:
-        return readings.count_or_share(value, self.worst, self.dimensions[1])
+        share_dimension = self.dimensions[1]  # the first is that of the count
+        return readings.count_or_share(value, self.worst, share_dimension)
 
 
 @dataclass(frozen=True, slots=True)

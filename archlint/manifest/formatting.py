@@ -61,18 +61,17 @@ def _ranked_spellings(value: float, dimension: Dimension) -> Iterator[tuple[bool
     for unit, factor in _DISPLAY_UNITS[dimension]:
         shown = decimal(value / factor, 3)
         number = float(shown)
-        is_out_of_range = not 1 <= number < (1000 if unit != "m" else LONGEST_IN_MINUTES)
-        error = round(abs(number * factor - value) / value, 6)
-        magnitude = abs(math.log10(number)) if is_out_of_range else 0.0
-        # Prefer 256KiB to 262kB, because users look for a size in the units that they configured it in.
-        inexact_penalty = 2 if error and dimension in ("bytes", "throughput") else 0
-        yield (
-            is_out_of_range,
-            math.ceil(magnitude) if is_out_of_range else len(shown) + len(unit) + inexact_penalty,
-            error,
-            -factor,
-            shown + unit,
-        )
+        upper_end = LONGEST_IN_MINUTES if unit == "m" else 1000
+        is_out_of_range = not 1 <= number < upper_end
+        rounding_error = round(abs(number * factor - value) / value, 6)
+        if is_out_of_range:
+            length = math.ceil(abs(math.log10(number)))  # orders of magnitude away from 1
+        else:
+            length = len(shown) + len(unit)
+            # Prefer 256KiB to 262kB, because users look for a size in the units that they configured it in.
+            if rounding_error and dimension in ("bytes", "throughput"):
+                length += 2
+        yield is_out_of_range, length, rounding_error, -factor, shown + unit
 
 
 def _percent(fraction: float) -> str:

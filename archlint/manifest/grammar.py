@@ -160,8 +160,9 @@ def decimal(number: float, digits: int = 12) -> str:
     """Return the number in decimal notation, with at most `digits` significant digits and no trailing zeros."""
     if number == 0:
         return "0"
-    places = max(0, digits - 1 - math.floor(math.log10(abs(number))))
-    text = f"{round(number, digits - 1 - math.floor(math.log10(abs(number)))):.{places}f}"
+    exponent = math.floor(math.log10(abs(number)))
+    places = digits - 1 - exponent  # negative where tens or hundreds are rounded away
+    text = f"{round(number, places):.{max(0, places)}f}"
     return text.rstrip("0").rstrip(".") if "." in text else text
 
 

@@ -52,6 +52,7 @@ def merge_with_draft(
     merge = _Merge(values)
     _shorten_topic_references(stated, matching.tree)
     data = merge.top(stated, matching.tree)
+    # The files may have settings for a call or consumer that only the manifest declares.
     declared_links = {path: node for path, node in matching.link_settings.items() if path not in merge.shared}
     for path, settings in declared_links.items():
         data = _replaced(data, path, merge.declared_link(value_at(data, path), settings, path))
@@ -101,7 +102,11 @@ def _children(node: DraftNode, path: Path) -> Any:
 
 
 def index_of_item(items: list[Any], index: int, joined: Any) -> int:
-    """Return the index of a joined item in the manifest's list, found by name; append a placeholder if it is new."""
+    """Return where an item of a merged list is in the manifest's own list, `items`.
+
+    `joined` is the item at `index` in the merged list, or ABSENT. It is matched by name. Without a match, None is
+    appended to `items` for the caller to fill in.
+    """
     names = [item_name(item) for item in items]
     if joined is not ABSENT:
         name = item_name(joined)
@@ -121,12 +126,15 @@ def naming_field(joined: Any) -> dict[str, Any]:
 
 
 def _with_routes(copy: CopiedValue, data: dict[str, Any]) -> CopiedValue:
-    """Return the copy with the routes of its fields and the text of the drafted value filled in."""
-    field, source_route = (format_route(path[2:], value_at(data, path[:2])) for path in (copy.path, copy.by))
-    drafted = copy.drafted or f"`{copy.by[-1]}: {_as_yaml_text(value_at(data, copy.by))}`"
-    return replace(
-        copy, drafted=drafted, field=field, misread=f"'{source_route}'" if "[" in source_route else source_route
-    )
+    """Fill in the texts that messages need for a value that both the manifest and the deployment files set."""
+    source_path = copy.by  # where the deployment files set the value: the same field, or a setting
+    # Routes are relative to the component, which is the first two steps of a path.
+    field = format_route(copy.path[2:], value_at(data, copy.path[:2]))
+    source_route = format_route(source_path[2:], value_at(data, source_path[:2]))
+    drafted = copy.drafted or f"`{source_path[-1]}: {_as_yaml_text(value_at(data, source_path))}`"
+    # The user may list this route under `misread`, where brackets need YAML quotes.
+    misread_entry = f"'{source_route}'" if "[" in source_route else source_route
+    return replace(copy, drafted=drafted, field=field, misread=misread_entry)
 
 
 class _Merge:
@@ -141,7 +149,7 @@ class _Merge:
     def declared_link(self, stated: dict[str, Any], settings: DraftNode, path: Path) -> dict[str, Any]:
         """Return a link that only the manifest has, with the settings that the files have for it."""
         fields = _without_naming_fields(settings, stated)
-        if "group" in stated:  # it chose the settings, so it is not a copy
+        if "group" in stated:  # the settings were looked up by this consumer group, so it isn't redundant
             fields.value.pop("group", None)
         return self._merge_fields(stated, fields, path, path)
 
@@ -179,12 +187,17 @@ class _Merge:
         }
 
     def _merge_component(self, stated: dict[str, Any], drafted: DraftNode, path: Path) -> dict[str, Any]:
+        """Merge a declared component with its draft, without the fields that its imported settings already decide."""
         _align_drafted_edges(stated, drafted)
         joined = self._merge_mapping(stated, drafted, path, path)
         return self._without_configured(joined, path, drafted.source) if "settings" in drafted.value else joined
 
     def _without_configured(self, fields: dict[str, Any], path: Path, component: Path) -> dict[str, Any]:
-        """Drop the fields that an imported setting also determines, and record them as copies."""
+        """Drop the manifest's fields that an imported setting also determines, and record them as redundant copies.
+
+        Nested mappings are filtered too, and dropped if nothing remains. `component` is the component's path in the
+        draft.
+        """
         # The setting fills these fields later.
         remaining = {}
         for key, value in fields.items():
@@ -193,7 +206,8 @@ class _Merge:
                 if rest := self._without_configured(value, field_path, component):
                     remaining[key] = rest
                 continue
-            setting = None if field_path in self.drafted else self._values.setting_for(field_path, component)
+            is_imported = field_path in self.drafted
+            setting = None if is_imported else self._values.setting_for(field_path, component)
             if setting is None:
                 remaining[key] = value
                 continue
@@ -212,20 +226,24 @@ class _Merge:
         return remaining
 
     def _merge_flows(self, stated: dict[str, Any], drafted: dict[str, DraftNode]) -> dict[str, Any]:
-        """Return the merged flows. A declared flow replaces the drafted flow with the same entry."""
+        """Return the merged flows.
+
+        A declared flow replaces the drafted flow with the same entry, and inherits its `through` if it sets none. Other
+        drafted flows are added, with their entry as a suffix if their name is taken.
+        """
         flows = {name: dict(flow) for name, flow in stated.items()}
         for name, node in drafted.items():
-            replacing = [
+            same_entry_names = [
                 stated_name for stated_name, flow in stated.items() if flow["entry"] == node.value["entry"].value
             ]
-            for stated_name in replacing:
+            for stated_name in same_entry_names:
                 if "through" in node.value and "through" not in flows[stated_name]:
                     flows[stated_name]["through"] = self._take_from_draft(
                         node.value["through"], ("flows", stated_name, "through")
                     )
-            if replacing == [name]:
+            if same_entry_names == [name]:
                 self._note_copied_flow(stated[name], node.plain(), ("flows", name))
-            elif not replacing:
+            elif not same_entry_names:
                 free_name = name if name not in stated else f"{name}-{node.value['entry'].value}"
                 flows[free_name] = self._take_from_draft(node, ("flows", free_name))
         return flows
@@ -250,14 +268,19 @@ class _Merge:
         return drafted.plain()
 
     def _merge_value(self, stated: Any, drafted: DraftNode, path: Path, written: Path) -> Any:
-        """Return the merge of a declared and a drafted value, by the rule for their kind of field."""
+        """Return the merge of a declared and a drafted value, by the rule for their kind of field.
+
+        `path` is its place in the result, and `written` its place in the manifest.
+        """
         is_collection = isinstance(stated, dict | list) and isinstance(drafted.value, dict | list)
         if is_collection and isinstance(stated, list):
             self.shared.add(written)
         if is_collection and path[-1] == _PROBES_KEY:
             return self._merge_probes(stated, drafted, path, written)
+        # A bare key name is short for `{name: ...}`.
         if path[-1] == "partition_key" and isinstance(stated, dict) and isinstance(drafted.value, str):
             return self._merge_mapping(stated, DraftNode({"name": drafted}, drafted.source), path, written)
+        # These lists have identifiable items, so they merge item by item. Other lists are taken whole.
         if is_collection and (path[-1] in EDGE_KEYS or path[-2:] == ("indexes", "keys")):
             return self._merge_items(stated, drafted, path, [(*written, index) for index in range(len(stated))])
         if isinstance(stated, dict) and isinstance(drafted.value, dict):
@@ -265,6 +288,11 @@ class _Merge:
         return self._choose_value(stated, drafted, path, written)
 
     def _merge_mapping(self, stated: dict[str, Any], drafted: DraftNode, path: Path, written: Path) -> dict[str, Any]:
+        """Merge a mapping that both the manifest and the draft have, and record it as shared.
+
+        `path` is its place in the result, and `written` its place in the manifest. Its place in the draft is recorded
+        too, except under `system`.
+        """
         if drafted.source and path[0] != "system":
             self.drafted[path] = drafted.source
         self.shared.add(written)
@@ -280,11 +308,14 @@ class _Merge:
         return joined
 
     def _merge_probes(self, stated: Any, drafted: DraftNode, path: Path, written: Path) -> Any:
-        """Return the merged health checks: a mapping for one probe, a list for several."""
+        """Return the merged health checks: a mapping for one probe, a list for several.
+
+        Either side may have either form. `written` is the field's path in the manifest, and `path` in the result.
+        """
         probes = drafted if isinstance(drafted.value, list) else DraftNode([drafted], drafted.source)
         if isinstance(stated, list):
             return self._merge_items(stated, probes, path, [(*written, index) for index in range(len(stated))])
-        if len(probes.value) == 1 and _is_twin(stated, probes.value[0].plain()):
+        if len(probes.value) == 1 and _is_same_item(stated, probes.value[0].plain()):
             return self._merge_mapping(stated, probes.value[0], path, written)
         return self._merge_items([stated], probes, path, [written])
 
@@ -295,14 +326,16 @@ class _Merge:
         unmatched = list(drafted.value)
         # A drafted call matches every declared call to its target, because files don't separate reads from writes.
         for index, item in enumerate(stated):
-            twins = [node for node in drafted.value if _is_twin(item, node.plain())]
-            if not twins:
+            matches = [node for node in drafted.value if _is_same_item(item, node.plain())]
+            if not matches:
                 joined.append(item)
                 continue
-            twin = next((node for node in twins if node in unmatched), twins[0])
-            joined.append(self._merge_mapping(item, _without_naming_fields(twin, item), (*path, index), written[index]))
+            best_match = next((node for node in matches if node in unmatched), matches[0])
+            joined.append(
+                self._merge_mapping(item, _without_naming_fields(best_match, item), (*path, index), written[index])
+            )
             # A call with `any_of` replaces the drafted calls to all of its targets.
-            replaced = twins if "any_of" in target_holder(item) else [twin]
+            replaced = matches if "any_of" in target_holder(item) else [best_match]
             unmatched = [node for node in unmatched if node not in replaced]
         return joined + [
             self._take_from_draft(node, (*path, index)) for index, node in enumerate(unmatched, len(stated))
@@ -322,8 +355,16 @@ class _Merge:
             return stated
         manifest_wins = _manifest_decides(path) or all(map(self._values.is_weak, leaves))
         if is_same or not manifest_wins:
+            # The manifest's value has no effect: it either repeats the files or is overridden by them.
             self.copies.append(
-                CopiedValue(path, written, path, _as_yaml_text(stated), _as_yaml_text(drafted_value), is_same)
+                CopiedValue(
+                    path,
+                    written,
+                    by=path,
+                    stated=_as_yaml_text(stated),
+                    drafted=_as_yaml_text(drafted_value),
+                    is_same=is_same,
+                )
             )
         return stated if manifest_wins else self._take_from_draft(drafted, path)
 
@@ -336,6 +377,7 @@ def _manifest_decides(path: Path) -> bool:
 
 
 def is_guessed_call_field(path: Path) -> bool:
+    """Return whether the path ends like `calls[0].required`: in a field of an edge that importers only guess."""
     return len(path) > 3 and path[-3] in EDGE_KEYS and path[-1] in _GUESSED_CALL_FIELDS
 
 
@@ -344,7 +386,7 @@ def _targets(item: dict[str, Any]) -> set[str]:
     return {normal(name) for name in targets_of_link(item)} - {""}
 
 
-def _is_twin(stated: dict[str, Any], drafted: dict[str, Any]) -> bool:
+def _is_same_item(stated: dict[str, Any], drafted: dict[str, Any]) -> bool:
     """Return whether two list items are the same thing: edges by target, keys by name, probes by kind."""
     if targets := _targets(stated):
         return bool(targets & _targets(drafted))
@@ -363,30 +405,37 @@ def _without_naming_fields(drafted: DraftNode, stated: dict[str, Any]) -> DraftN
 
 
 def _align_drafted_edges(stated: dict[str, Any], drafted: DraftNode) -> None:
-    """Change the drafted edges so that they do not duplicate edges that the manifest declares more exactly.
+    """Change a component's drafted edges so that they don't duplicate those that the manifest declares more exactly."""
+    if stated.get("operations"):
+        _move_calls_to_operations(stated, drafted)
 
-    A drafted call moves to the operations that make it. A bare dependency is dropped if a declared edge has its target.
-    """
-    calls = drafted.value.get("calls", DraftNode([], ()))
-    moved: set[DraftNode] = set()
-    for name, operation in stated.get("operations", {}).items():
-        operation_calls = [
-            node for node in calls.value if any(_is_twin(call, node.plain()) for call in operation.get("calls", ()))
-        ]
-        if operation_calls:
-            operations = drafted.value.setdefault("operations", DraftNode({}, drafted.source))
-            holder = operations.value.setdefault(name, DraftNode({}, drafted.source))
-            holder.value.setdefault("calls", DraftNode(operation_calls, calls.source))
-            moved.update(operation_calls)
-    direct_targets = {target for call in stated.get("calls", ()) for target in _targets(call)}
-    if moved:
-        calls.value = [node for node in calls.value if node not in moved or _targets(node.plain()) & direct_targets]
-    used_targets = {target.partition("/")[0] for _, edge in links_of(stated) for target in _targets(edge)}
+    # A drafted dependency that has only a target adds nothing to a declared edge to that component.
+    declared_targets = {target.partition("/")[0] for _, edge in links_of(stated) for target in _targets(edge)}
     if dependencies := drafted.value.get("depends_on"):
         dependencies.value = [
-            node for node in dependencies.value if len(node.value) > 1 or not _targets(node.plain()) & used_targets
+            node for node in dependencies.value if len(node.value) > 1 or not _targets(node.plain()) & declared_targets
         ]
+
+    # Either step may have emptied a list of edges.
     drafted.value = {key: node for key, node in drafted.value.items() if key not in EDGE_KEYS or node.value}
+
+
+def _move_calls_to_operations(stated: dict[str, Any], drafted: DraftNode) -> None:
+    """Move each drafted call of a component to the operations under which the manifest declares it."""
+    calls = drafted.value.get("calls", DraftNode([], source=()))
+    moved: set[DraftNode] = set()
+    for name, operation in stated["operations"].items():
+        declared_calls = operation.get("calls", ())
+        matching = [node for node in calls.value if any(_is_same_item(call, node.plain()) for call in declared_calls)]
+        if matching:
+            operations = drafted.value.setdefault("operations", DraftNode({}, drafted.source))
+            drafted_operation = operations.value.setdefault(name, DraftNode({}, drafted.source))
+            drafted_operation.value.setdefault("calls", DraftNode(matching, calls.source))
+            moved.update(matching)
+    if moved:
+        # A call also stays on the component if the manifest declares it there too.
+        direct_targets = {target for call in stated.get("calls", ()) for target in _targets(call)}
+        calls.value = [node for node in calls.value if node not in moved or _targets(node.plain()) & direct_targets]
 
 
 def links_of(stated: dict[str, Any]) -> Iterator[tuple[Path, dict[str, Any]]]:

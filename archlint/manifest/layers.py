@@ -99,6 +99,7 @@ class Layers:
     @property
     def is_all_imported(self) -> bool:
         """Return whether no value is known to be hand-written."""
+        # An export doesn't tell imported values from others, and under `--from` there is no manifest file.
         return self.is_exported or not self.is_written
 
     def line_of(self, path: Path) -> tuple[str, int] | None:

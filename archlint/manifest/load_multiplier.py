@@ -40,6 +40,7 @@ class LoadMultiplier:
 
         Loads are the values that `--scale-load` changes.
         """
+        # To find out which numbers are loads, halve the loads in a copy and see which numbers differ.
         tree = TreeCopy(document.data or {})
         scale_loads(tree, Decimal("0.5"))
         halved, _ = validate(replace(document, data=tree.data))
@@ -62,23 +63,29 @@ class LoadMultiplier:
         if isinstance(value, dict):
             changed = self._scaled_entries(value, halved.get)
             return value | changed if changed else value
+        # What remains is a model object. It may have loads in nested objects, and in its own fields.
         attributes = getattr(value, "__dict__", None)
         if not attributes:
             return value
         halved_value = partial(getattr, halved)
         changed = self._scaled_entries(attributes, halved_value)
-        loads = tuple(
+        load_fields = tuple(
             name for name, number in attributes.items() if isinstance(number, float) and number != halved_value(name)
         )
-        if not changed and not loads:
+        if not changed and not load_fields:
             return value
         spec = copy.copy(value)
         vars(spec).update(changed)
-        object.__setattr__(spec, "__class__", self._scaling_subclass(type(value), loads))
+        # The subclass multiplies those fields on each read. Models are frozen, so bypass their `__setattr__`.
+        object.__setattr__(spec, "__class__", self._scaling_subclass(type(value), load_fields))
         return spec
 
     def _scaled_entries(self, values: dict[str, Any], halved: Callable[[str], Any]) -> dict[str, Any]:
-        """Return only the entries that contain a load, each as a copy that follows the multiplier."""
+        """Return only the entries that contain a load, each as a copy that follows the multiplier.
+
+        `halved` looks up an entry in the manifest with halved loads. An entry without a load comes back as the same
+        object.
+        """
         return {
             name: new for name, old in values.items() if (new := self._with_scaled_loads(old, halved(name))) is not old
         }

@@ -58,18 +58,21 @@ def load_document(document: Document, overrides: Overrides | None = None, known:
         return loaded
     from archlint.manifest.pasted.recognising import find_pasted, without_pasted
 
+    # The file may be invalid only because lines such as `services.web.replicas: 2` were pasted from a report.
     pasted = find_pasted(document)
     return with_pasted_answers(without_pasted(document, pasted), pasted) if pasted else loaded
 
 
 def with_pasted_answers(rest: Document, pasted: Sequence[PastedLine], join: Join | None = None) -> Loaded:
-    """Return the problems of the rest of a manifest, and one for each pasted answer.
+    """Return a failed load with one problem for each pasted answer, and those of the `rest` of the manifest.
 
-    Only with `join` can it say which answers a live manifest would reject.
+    If the rest is valid, the answers are tried out, so that each problem can say whether `--fix` would accept it. For a
+    manifest that reads deployment files, this needs `join`, which merges it with them.
     """
     from archlint.manifest.pasted.answers import AnswerRecorder, problem_of
 
-    own_problems = _load_as_written(replace(rest, text=rest.spans.text)).problems
+    text_without_answers = rest.spans.text
+    own_problems = _load_as_written(replace(rest, text=text_without_answers)).problems
     can_try = not own_problems and (join is not None or not reads_files(rest.data))
     rejections = AnswerRecorder(rest, join).record(pasted) if can_try else {}
     lines = [line for line in pasted if not line.is_report_text]
@@ -186,6 +189,7 @@ def without_secrets(problem: Problem) -> Problem:
     if is_secret and problem.correction and problem.correction.replaces != "key":
         hint = None  # the suggested line would reveal the value
     if problem.on != "key" and is_secret:
+        # Mask everything that the message quotes, except `none` and the keys of the path.
         public_words = {"none", *map(str, problem.path)}
         message = re.sub(_QUOTED, lambda match: match[0] if match[0][1:-1] in public_words else f"`{HIDDEN}`", message)
     return replace(problem, message=message, hint=hint)
@@ -195,7 +199,8 @@ def _without_names(path: Path) -> Path:
     """Return the steps that are not the name of a component or topic: a service may be called `auth`."""
     if len(path) < 3:
         return path
-    return tuple(step for holder, step in pairwise(path[1:]) if holder != "topics")
+    # Pairing each step with its parent skips the first two steps: the section and the component's name.
+    return tuple(step for parent, step in pairwise(path[1:]) if parent != "topics")
 
 
 def _with_place(problem: Problem, document: Document) -> Problem:

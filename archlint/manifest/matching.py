@@ -38,7 +38,8 @@ class DraftNode:
     def of(cls, value: Any, source: Path = ()) -> DraftNode:
         """Wrap a plain tree in nodes. The origins of the components are left out."""
         if isinstance(value, dict):
-            keys = (key for key in value if key != ORIGINS or len(source) > 2)
+            is_below_component = len(source) > 2  # deeper than (section, name)
+            keys = (key for key in value if key != ORIGINS or is_below_component)
             return cls({key: cls.of(value[key], (*source, key)) for key in keys}, source)
         if isinstance(value, list):
             return cls([cls.of(item, (*source, index)) for index, item in enumerate(value)], source)
@@ -92,41 +93,52 @@ class Matching:
 
     def __init__(self, stated: dict[str, Any], draft: dict[str, Any], stand_ins: Collection[Path] = ()) -> None:
         self._stand_ins = {path[1] for path in stand_ins}
+        """The names of drafted components that no file deploys."""
         self._stated = stated
-        self._sections = {name: section for section, name, _ in components_of(draft)}
+        self._section_by_drafted_name = {name: section for section, name, _ in components_of(draft)}
         self.tree = DraftNode.of(draft)
         self.names: dict[str, str] = {}
         self.link_settings: dict[Path, DraftNode] = {}
         """The drafted fields for each link that only the manifest has, by the link's path."""
         self.orphans: list[Orphan] = []
         self.idle: list[tuple[Path, str]] = []
+        """The `misread` entries that match nothing, each with the reason."""
         self.problems: list[Problem] = []
         matches = self._match_components()
         if not self.problems:
             self._fit_draft(matches)
 
     def _match_components(self) -> dict[str, Path]:
-        """Return the manifest's path for each drafted name that it matches, and record clashes and orphans."""
+        """Return the manifest's path for each drafted name that it matches, and record clashes and orphans.
+
+        An orphan is a component of the manifest that no file deploys.
+        """
         matches: dict[str, Path] = {}
         unmatched: list[tuple[Path, str]] = []
-        by_normal_name = {normal(name): name for name in self._sections}
+        by_normal_name = {normal(name): name for name in self._section_by_drafted_name}
         for section, name, fields in components_of(self._stated):
-            deployed_name = name if fields.get(DEPLOYED, ELSEWHERE) in (ELSEWHERE, "none") else fields[DEPLOYED]
-            drafted_name = (
-                deployed_name if deployed_name in self._sections else by_normal_name.get(normal(deployed_name))
-            )
+            # `deployed` is the component's name in the files, unless it is one of two keywords.
+            deployed_name = fields.get(DEPLOYED, name)
+            if deployed_name in (ELSEWHERE, "none"):
+                deployed_name = name
+            is_exact_match = deployed_name in self._section_by_drafted_name
+            drafted_name = deployed_name if is_exact_match else by_normal_name.get(normal(deployed_name))
+
             if drafted_name is None:
                 unmatched.append(((section, name), deployed_name))
             elif drafted_name in matches:
-                other = matches[drafted_name][1]
+                _, other = matches[drafted_name]
                 message = f"'{name}' and '{other}' conflict; both match '{drafted_name}' in the deployment files"
                 hint = "Remove one of them, or set its `deployed` to a different name."
                 self.problems.append(Problem("MAN003", message, (section, name), "key", hint=hint))
             else:
                 matches[drafted_name] = section, name
-                if drafted_name in self._stand_ins:
+                if drafted_name in self._stand_ins:  # the files mention it, but don't deploy it
                     unmatched.append(((section, name), deployed_name))
-        unmatched_drafted = [name for name in self._sections if name not in matches and name not in self._stand_ins]
+
+        unmatched_drafted = [
+            name for name in self._section_by_drafted_name if name not in matches and name not in self._stand_ins
+        ]
         self.problems += self._clashes(unmatched_drafted)
         for path, deployed_name in unmatched:
             if orphan := self._orphan(path, deployed_name, unmatched_drafted):
@@ -151,22 +163,25 @@ class Matching:
             return None
         if deployed is None and path[0] in _HOSTED_SECTIONS and value_at(self._stated, path).get("runs_on"):
             return None  # a queue or a logical database is deployed with its server
+        # Suggest the names that contain or resemble this one, or else those of its section if they are few.
         longer_names = [name for name in unmatched_drafted if f"-{normal(deployed_name)}-" in f"-{normal(name)}-"]
         similar = dict.fromkeys(
             (*sorted(longer_names, key=len), *get_close_matches(deployed_name, unmatched_drafted, _MAX_SIMILAR_NAMES))
         )
-        same_section = [name for name in unmatched_drafted if self._sections[name] == path[0]]
+        same_section = [name for name in unmatched_drafted if self._section_by_drafted_name[name] == path[0]]
         suggested = list(similar) or (same_section if len(same_section) <= _MAX_SIMILAR_NAMES else [])
-        return Orphan(path, deployed_name, tuple(suggested[:_MAX_SIMILAR_NAMES]), deployed == "none")
+        return Orphan(path, deployed_name, tuple(suggested[:_MAX_SIMILAR_NAMES]), is_left_out=deployed == "none")
 
     def _fit_draft(self, matches: dict[str, Path]) -> None:
         """Give the drafted components the manifest's names and sections, and drop what is left out or misread."""
         left_out = {name for name, path in matches.items() if value_at(self._stated, (*path, DEPLOYED)) == "none"}
         self.names = {name: str(path[1]) for name, path in matches.items() if name not in left_out}
         renamed = {name: stated_name for name, stated_name in self.names.items() if name != stated_name}
-        dropped = dict.fromkeys(left_out, "")
+        dropped = dict.fromkeys(left_out, "")  # an empty name drops the reference
         self._rename_references(renamed | dropped)
-        nodes = {name: self.tree.value[self._sections[name]].value.pop(name) for name in matches}
+
+        # Take all matched components out first, so that a new name can't overwrite one that is still to move.
+        nodes = {name: self.tree.value[self._section_by_drafted_name[name]].value.pop(name) for name in matches}
         for name in self.names:
             section, stated_name = matches[name]
             holder = self.tree.value.setdefault(section, DraftNode({}, (section,)))
@@ -187,6 +202,7 @@ class Matching:
             if new_name:
                 self.tree.at(path).value = new_name + slash + topic
             elif new_name is not None:
+                # A mapping means nothing without its target, so losing `to` removes the whole call.
                 removed.add(self.tree.at(path[:-1] if path[-1] in _TARGET_KEYS else path))
         self.tree.drop(removed)
 

@@ -100,12 +100,16 @@ class ValueOrigin:
 def origins_of(document: Document) -> dict[Path, ValueOrigin]:
     """Return the origin of each value that has one, by path. If two routes match, the more specific one wins."""
     origins: dict[Path, ValueOrigin] = {}
+    # Searching the text is a cheap way to skip manifests without any `origins`.
     data = merge_defaults(document.data or {}) if ORIGINS in document.text else {}
     for holder, fields in elements_with_origins(data):
         for route in sorted(fields[ORIGINS], key=_exactness):
             for path in _paths_named(route, holder, data):
                 origins[path] = ValueOrigin(path, fields[ORIGINS][route])
-    if (layers := document.layers) is None:
+
+    # A manifest that is merged with deployment files also gets the origins of their values.
+    layers = document.layers
+    if layers is None:
         return origins
     drafted = {path: text for path, text in layers.origins.items() if value_at(document.data, path) is not ABSENT}
     # An `origins` entry never overrides a deployment file.
@@ -128,7 +132,10 @@ def place_of_origin(path: Path, data: dict[str, Any]) -> tuple[Path, str]:
 
 
 def values_named(route: str, holder: Path, data: dict[str, Any]) -> list[Path]:
-    """Return the paths of the whole values, such as mappings, that a route under the `origins` of the holder names."""
+    """Return the paths that a key under `origins` refers to, without expanding mappings to their leaves.
+
+    `route` is that key, and `holder` is the path of the element that has the `origins`.
+    """
     return _paths_found(_values_at, route, holder, data)
 
 
@@ -163,7 +170,8 @@ def imported_origin(document: Document, path: Path) -> ValueOrigin | None:
 
 def imported_from(document: Document, path: Path) -> str | None:
     """Return the file that `# from FILE:LINE` names on the first line of a part of the manifest, or None."""
-    comment = _import_place_on_line(document, document.spans.nearest(path)[1].line)
+    _, place = document.spans.nearest(path)
+    comment = _import_place_on_line(document, place.line)
     return comment and comment.rpartition(":")[0]
 
 
@@ -206,6 +214,7 @@ def leaf_values_at(route: str, fields: dict[str, Any]) -> list[Path]:
 
 
 def _values_at(route: str, fields: dict[str, Any]) -> list[Path]:
+    """Return the paths that a route matches in `fields`, outside `origins` itself. An invalid route matches none."""
     try:
         return [path for path in _resolve_in_any_twin(parse_route(route), fields) if path[:1] != (ORIGINS,)]
     except FieldPathError:
@@ -219,12 +228,16 @@ def _resolve_in_any_twin(parts: tuple[FieldPathStep, ...], fields: dict[str, Any
     """
     with suppress(FieldPathError):
         return resolve_all(parts, fields)
-    paths = resolve_all([FieldPathStep(bracketed=True) if part.bracketed else part for part in parts], fields)
-    return [
-        path
-        for path in paths
-        if parts == tuple(replace(part, twin=1) for part in parse_route(format_route(path, fields)))
-    ]
+    # Try every list item, and keep the paths whose route is the wanted one apart from ordinals such as `#2`.
+    any_item = FieldPathStep(bracketed=True)
+    wildcard_route = [any_item if part.bracketed else part for part in parts]
+    paths = []
+    for path in resolve_all(wildcard_route, fields):
+        steps = parse_route(format_route(path, fields))
+        without_ordinals = tuple(replace(step, twin=1) for step in steps)
+        if without_ordinals == parts:
+            paths.append(path)
+    return paths
 
 
 def without_values(document: Document, paths: list[Path]) -> Document | None:

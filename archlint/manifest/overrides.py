@@ -96,10 +96,15 @@ class AssumedSpans(SpanIndex):
         self._changed = frozenset(changed)
 
     def _follow(self, path: Path) -> tuple[int, PathMatch]:
-        """Follow the path in the text only as far as the first changed value; the rest counts as found there."""
+        """Return how many steps of the path were found in the text, and where.
+
+        What `--set` changed isn't in the text, so a path below a changed value is located at that value.
+        """
         changed_length = next((length for length in range(1, len(path)) if path[:length] in self._changed), len(path))
         length, location = super()._follow(path[:changed_length])
-        return len(path) if length == changed_length else length, location
+        if length == changed_length:
+            return len(path), location
+        return length, location
 
 
 def parse_overrides(assignments: Sequence[str], scale_load: str | None = None) -> Overrides:
@@ -206,6 +211,7 @@ def _assign(tree: TreeCopy, applied: Applied, assignment: Assignment) -> None:
         if removes:
             tree.remove(path)
         else:
+            # A bare `partition_key: id` must become `{name: id}` before it can take another field.
             if isinstance(holder := value_at(tree.data, path[:-1]), str):
                 tree.put(path[:-1], extendable(path[:-1], holder))
             tree.put(path, long_form_at(path, assignment.value))
@@ -216,6 +222,7 @@ def _assign(tree: TreeCopy, applied: Applied, assignment: Assignment) -> None:
 
 def _paths_to_set(data: dict[str, Any], assignment: Assignment) -> list[Path]:
     """Return the paths that an assignment sets, including valid fields that aren't in the manifest yet."""
+    # `flows.NAME={...}` may create a manifest's first flow, although other elements must exist already.
     if (flow := _whole_flow(assignment.route)) and not data.get("flows"):
         return [flow]
     # The route must exist up to its last `*`. The steps after that may be new.
@@ -238,7 +245,10 @@ def _whole_flow(route: Sequence[FieldPathStep]) -> Path:
 
 
 def _extend_path(path: Path, rest: Sequence[FieldPathStep], data: Any) -> Path:
-    """Return `path` extended by the rest of a route. Missing parts other than fields raise FieldPathError."""
+    """Follow the steps `rest` from `path` in the manifest `data`, and return the full path.
+
+    Fields that aren't set yet are allowed. A missing component or list item raises FieldPathError.
+    """
     for index, part in enumerate(rest):
         current = extendable(path, value_at(data, path))
         # `resolve` would compare a new key with all others, only to suggest one.
@@ -247,7 +257,8 @@ def _extend_path(path: Path, rest: Sequence[FieldPathStep], data: Any) -> Path:
         try:
             path += resolve((part,), current)
         except FieldPathError:
-            if not (isinstance(current, dict) or current == "none"):
+            can_take_new_fields = isinstance(current, dict) or current == "none"
+            if not can_take_new_fields:
                 raise FieldPathError(_missing_part_message(path, part, data)) from None
             return _path_of_new_field(path, rest[index:], data)
     return path
@@ -276,6 +287,7 @@ def _missing_part_message(path: Path, part: FieldPathStep, data: Any) -> str:
     """Return the message that the value at `path` has no such part, with the whole route in it."""
     current = value_at(data, path)
     where = f"`{format_route(path, data)}`" if path else TOP_LEVEL
+    # Repeat the failed lookup to get its message, which may suggest a similar name.
     try:
         resolve((part,), {} if current is ABSENT else current, top=where)
     except FieldPathError as error:
@@ -308,9 +320,11 @@ def _describe_assignment(original: Any, paths: list[Path], assignment: Assignmen
     path = paths[0]
     old_value = value_at(original, path)
     default = supplied_by(original, path) if old_value is ABSENT else None
-    # `default` is ("defaults", kind, *fields). Use it only if it covers the whole field, not just a parent.
-    if default and path[2 - len(default) :] == default[2:]:
-        old_value = value_at(original, default)
+    if default:
+        default_keys = default[2:]  # without the leading ("defaults", kind)
+        supplies_field_itself = path[-len(default_keys) :] == default_keys  # and not just one of its parents
+        if supplies_field_itself:
+            old_value = value_at(original, default)
     old_text = "was not set" if old_value is ABSENT else f"was {flow(old_value)}"
     return f"{system}{format_route(path, original)} {change} ({old_text})"
 

@@ -48,7 +48,7 @@ def bound(value: object, dimensions: tuple[Dimension, ...], worst: Worst, word: 
 
 def whole(value: object, least: float) -> int:
     """Return a count as an int. Raises ValueError if it is below `least`."""
-    return int(quantity(value, ("count",), "high", least))
+    return int(quantity(value, dimensions=("count",), worst="high", least=least))
 
 
 def count_or_share(value: object, worst: Worst, dimension: Dimension = "fraction") -> int | Share:
@@ -79,9 +79,10 @@ def setting(value: object) -> str | int | float | bool:
 
 
 def chooser(tags: frozenset[str], words: frozenset[str], text: bool) -> Callable[[object], str | None]:
-    """Return a function that gives the tag of the union's alternative that reads a value, or None.
+    """Return a function that picks which alternative of a union reads a value, or None if none does.
 
-    The tags are those of `fields.ByKind`; `text` says whether the scalar alternative takes any text.
+    `tags` are the alternatives that exist: "@word", "@scalar", "@mapping" or "@list". `words` are the fixed choices,
+    such as `none`. `text` says whether the scalar alternative takes any text, and not only numbers.
     """
     # If only one word is valid, "write a mapping or `none`" helps more than "did you mean `none`".
     tag_of_unknown_word = "@word" if len(words) > 1 else None

@@ -38,11 +38,12 @@ def manifest_schema(draft: Draft = "2020-12") -> Schema:
         ref_template=_DEFINITIONS + "{model}",
     )
     schemas = {name: _tidy(schema) for (name, _), schema in generated.items()}
-    objects = {name: _tidy(schema) for name, schema in extra.get("$defs", {}).items()}
-    values = {name: schemas[name] for name in types if name not in SECTIONS}
-    root = _with_short_forms(
-        _with_shared_definitions(_root_schema({key: schemas[key] for key in SECTIONS}), objects, values)
-    )
+    model_schemas = {name: _tidy(schema) for name, schema in extra.get("$defs", {}).items()}
+    value_schemas = {name: schemas[name] for name in types if name not in SECTIONS}
+
+    root = _root_schema({key: schemas[key] for key in SECTIONS})
+    root = _with_shared_definitions(root, model_schemas, value_schemas)
+    root = _with_short_forms(root)
     return as_draft_07(root) if draft == "7" else root
 
 
@@ -69,12 +70,14 @@ def _indented_json(value: object, depth: int) -> str:
 def _value_types() -> Iterator[tuple[str, Any]]:
     """Yield the name and type of each named value type: quantities, names, vocabularies.
 
-    A plain name comes before its `Floor` twin.
+    They come in the order of their definitions, so `Rate` is before `RateFloor`, which has the same schema.
     """
     modules = dict.fromkeys(f"{models.__name__}.{section.module}" for section in SECTIONS.values())
-    for module in (fields, *map(import_module, (f"{models.__name__}.common", *modules))):
+    model_modules = map(import_module, (f"{models.__name__}.common", *modules))
+    for module in (fields, *model_modules):
         for name, type_ in vars(module).items():
             is_type = get_origin(type_) in (Annotated, Literal, Union, dict)
+            # Only public type aliases count, and no generic ones.
             if is_type and name[0].isupper() and not getattr(type_, "__parameters__", ()):
                 yield name, type_
 
@@ -112,6 +115,7 @@ def _closed_object(schema: Schema) -> Schema:
     schema.pop("propertyNames", None)
     patterns = schema.pop("patternProperties", {})
     schema.setdefault("additionalProperties", False)
+    # For a mapping of names, restate the name pattern so that `x-` keys escape the schema of its values.
     for pattern, values in patterns.items():
         schema |= {"propertyNames": {"pattern": f"{_EXTENSION}|{pattern}"}, "additionalProperties": values}
     return {**schema, "patternProperties": {_EXTENSION: {}}}
@@ -131,7 +135,7 @@ def _flatten_alternatives(schema: Schema) -> Schema:
 
 def _with_shared_definitions(root: Schema, objects: dict[str, Schema], values: dict[str, Schema]) -> Schema:
     """Return the root with its `$defs`, and a reference wherever the schema of a named value type is repeated."""
-    names: dict[str, str] = {}
+    name_by_json: dict[str, str] = {}
     definitions: dict[str, Schema] = {}
 
     def share(schema: Schema) -> Schema:
@@ -139,21 +143,28 @@ def _with_shared_definitions(root: Schema, objects: dict[str, Schema], values: d
         schema = each_subschema(schema, share)
         description = {"description": schema["description"]} if "description" in schema else {}
         bare = {key: value for key, value in schema.items() if key != "description"}
-        name = names.get(_canonical_json(bare))
+        name = name_by_json.get(_canonical_json(bare))
         return {"$ref": _DEFINITIONS + name, **description} if name else schema
 
     # Define the smallest types first, so that larger ones can refer to them. Skip any that is shorter than a `$ref`.
     for name, value in sorted(values.items(), key=lambda item: len(_canonical_json(item[1]))):
         schema = each_subschema(value, share)
-        if len(_canonical_json(schema)) > len(f'{{"$ref": "{_DEFINITIONS}{name}"}}'):
-            definitions[names.setdefault(_canonical_json(schema), name)] = schema
+        text = _canonical_json(schema)
+        reference_text = f'{{"$ref": "{_DEFINITIONS}{name}"}}'
+        if len(text) > len(reference_text):
+            first_name = name_by_json.setdefault(text, name)  # equal types share one definition
+            definitions[first_name] = schema
     definitions |= {name: each_subschema(schema, share) for name, schema in objects.items()}
     whole = each_subschema(root, share)
     return {**whole, "$defs": dict(sorted(_reachable_definitions(whole, definitions).items()))}
 
 
 def _with_short_forms(root: Schema) -> Schema:
-    """Return the schema extended to accept the short form of each model too."""
+    """Return the schema extended to accept short forms, such as `pool: 5` for `pool: {size: 5}`.
+
+    Enumerations get their shorthand words. Each model with a short form gets a second definition that accepts both
+    forms, and references are redirected to it.
+    """
     definitions = root["$defs"]
     for name, model in all_models().items():
         for key, words in model.SHORT_WORDS.items():
@@ -181,12 +192,14 @@ def _is_single_value(arm: Schema, definitions: dict[str, Schema]) -> bool:
 
 
 def _with_short_form(name: str, definitions: dict[str, Schema]) -> Schema:
-    """Return a schema that accepts a model's mapping or its short form."""
+    """Return a schema that accepts a model's mapping (`pool: {size: 5}`) or its short form (`pool: 5`)."""
     short = all_models()[name].SHORT
     assert short is not None
     field = definitions[name]["properties"][short.key]
-    value = _without_description(field.get("anyOf", [field])[0])  # `to` may also be a mapping, the short form may not
-    if short.added:
+    # `to` may also be a mapping, but the short form takes only the field's first alternative.
+    alternatives = field.get("anyOf", [field])
+    value = _without_description(alternatives[0])
+    if short.added:  # a count with an offset: `retries: 0` means 1 attempt, so 0 is valid
         value = {"type": "integer", "minimum": 0}
     return {"anyOf": [value, {"$ref": _DEFINITIONS + name}], "description": definitions[name]["description"]}
 

@@ -58,8 +58,11 @@ def _are_numbered_siblings(word: str, other: str) -> bool:
     """Return whether two names differ deliberately, like `db1` and `db2`, `web-a` and `web-b`, or `p95` and `p99`."""
     if letters(word) == letters(other):
         return False
-    is_lettered = all(re.search(r"[-_./0-9][a-z]$", name) for name in (word, other)) and word[-1] != other[-1]
-    return is_lettered or re.findall(r"[0-9]+|/", word) != re.findall(r"[0-9]+|/", other)
+    both_end_in_single_letter = all(re.search(r"[-_./0-9][a-z]$", name) for name in (word, other))
+    if both_end_in_single_letter and word[-1] != other[-1]:
+        return True
+    numbers_and_slashes = r"[0-9]+|/"
+    return re.findall(numbers_and_slashes, word) != re.findall(numbers_and_slashes, other)
 
 
 def _is_typo(word: str, other: str, typos: int) -> bool:
@@ -110,14 +113,16 @@ def _respelt_end(text: str, dimension: Dimension) -> str:
     if match is None:
         return text
     grammar = GRAMMARS[dimension]
-    unit = match[2].replace(" per ", "/").replace(" ", "")
+    number, written_unit = match.groups()
+    unit = written_unit.replace(" per ", "/").replace(" ", "")
+    # Try the unit whole, then with its first letter as a multiplier: `Krps` is `k` and `rps`.
     scales = [("", unit)]
     if grammar.scaled and unit[:1] in ("k", "K", "M", "G"):
         scales.append((unit[0].replace("K", "k"), unit[1:]))
     for scale, rest in scales:
         base = _certain_unit(rest, dimension)
         if base is not None and scale + base in grammar.units:
-            return f"{match[1]}{scale}{grammar.separator}{base}"
+            return f"{number}{scale}{grammar.separator}{base}"
     return text
 
 
@@ -128,9 +133,17 @@ def _certain_unit(unit: str, dimension: Dimension) -> str | None:
         return unit
     if dimension == "throughput":  # a small `b` may be bits
         size, slash, period = unit.partition("/")
-        return None if "b" in size else f"{ALIASES.get(size, size)}{ALIASES.get(slash + period, slash + period)}"
+        if "b" in size:
+            return None
+        per_period = slash + period
+        return ALIASES.get(size, size) + ALIASES.get(per_period, per_period)
     if _BYTES.fullmatch(unit):
+        # `Gb` may be gigabits, while `gb` and `Gib` are taken for bytes.
         is_bits = unit[0].isupper() and unit.endswith("b") and "i" not in unit
         return None if is_bits else next((known for known in units if known.lower() == unit.lower()), None)
-    alias = ALIASES.get(unit) or (ALIASES.get(unit.lower()) if len(unit) > 2 else None)
-    return None if alias and alias.startswith(f"{unit}/") else alias  # `USD` names no period
+    alias = ALIASES.get(unit)
+    if not alias and len(unit) > 2:  # in shorter units, case matters: `M` isn't `m`
+        alias = ALIASES.get(unit.lower())
+    if alias and alias.startswith(f"{unit}/"):
+        return None  # the alias would guess a period, which `USD` doesn't name
+    return alias

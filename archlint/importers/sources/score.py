@@ -77,9 +77,10 @@ def _parse_bytes(text: str) -> float | None:
     match = _SIZE.fullmatch(text)
     if match is None:
         return None
-    unit = match[2] or ""
-    power = " KMGTP".index(unit[0]) if unit else 0
-    return float(match[1]) * float(1024 if unit.endswith("i") else 1000) ** power
+    number, unit = match.groups(default="")
+    power = "KMGTP".index(unit[0]) + 1 if unit else 0
+    base = 1024.0 if unit.endswith("i") else 1000.0
+    return float(number) * base**power
 
 
 def _container_inputs(part: Part) -> Iterator[Part]:
@@ -107,6 +108,7 @@ def _draft_dependencies(component: Component, part: Part, draft: Draft) -> None:
     for key, resource in part["resources"].items():
         target = _draft_resource(component, key, resource, draft)
         if target is not None and target != component.name:
+            # A resource that a container refers to is called. One that is only declared is a plain dependency.
             if key in used:
                 component.call(target, used[key])
             else:
@@ -136,12 +138,12 @@ def _draft_resource(component: Component, key: str, resource: Part, draft: Draft
         draft.note(message, resource.origin, kind="unknown-score-type")
     existing = draft.find(name)
     section = kind.section if kind else "externals"
-    # Resources are one only where type, class and id agree.
+    # A resource of another type may have this name already, so add the type to keep them apart.
     if existing is not None and (
         existing.section != section or (kind and existing.stated("technology") != kind.technology)
     ):
         name = as_name(f"{name}-{type_}")
-    target = draft.component(kind.section if kind else "externals", name, resource.origin)
+    target = draft.component(section, name, resource.origin)
     if kind is not None:
         target.state("technology", kind.technology, resource["type"].origin)
         if kind.objects and kind.section == "datastores":

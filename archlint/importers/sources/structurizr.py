@@ -159,23 +159,26 @@ class _Workspace:
         """Draft a container in the section that its tags, technology and name suggest."""
         words = " ".join(filter(None, (container["technology"].text(), container["name"].text())))
         tags = container["tags"].text() or ""
-        kind = of_words(words)
+        product = of_words(words)
         section: Section = "services"
         name = container["name"].text() or ""
         technology = container["technology"].text() or ""
-        if _CLIENT_SIDE.search(f"{tags} {technology} {'' if _SERVER_SIDE.search(name) else name}"):
+        # A name that also has a server-side word is no evidence of a client.
+        name_as_evidence = "" if _SERVER_SIDE.search(name) else name
+        if _CLIENT_SIDE.search(f"{tags} {technology} {name_as_evidence}"):
             section = "clients"
         elif is_program(name, technology) and not (_STORE.search(tags) or _QUEUE.search(tags)):
-            kind = None
-        elif kind is not None:
-            section = kind.section
+            product = None  # an application only uses the product that it mentions
+        elif product is not None:
+            section = product.section
         elif _STORE.search(f"{tags} {words}"):
             section = "datastores"
         elif _QUEUE.search(f"{tags} {words}"):
             section = "brokers"
         component = self._draft_element(container, section, system)
-        if kind is not None and component is not None and section != "clients":
-            component.state("technology", kind.technology, container.first("technology", "name").origin)
+        if product is not None and component is not None and section != "clients":
+            component.state("technology", product.technology, container.first("technology", "name").origin)
+        # Relationships of the container's inner components count as its own.
         for part in container["components"].each():
             self._elements.lift(part["id"].text() or "", container["id"].text() or "")
 
@@ -212,6 +215,7 @@ class _Workspace:
         environments = dict.fromkeys(node["environment"].text() for node in nodes)
         names = {name: "-".join(name.split()) for name in environments if name}
         live = [name for name in names if self._wanted.matches(names[name])]
+        # A single environment is taken for production, unless its name is a known one, such as Staging.
         is_named = any(read_path(name).label for name in names.values())
         if (len(environments) > 1 or is_named) and len(live) != 1:
             message = "ignored instance counts because they require exactly one environment named Live or Production"
@@ -220,7 +224,11 @@ class _Workspace:
         counts: dict[str, tuple[int, float, Part]] = {}
         for node in nodes:
             if len(environments) == 1 or node["environment"].text() in live:
-                self._count_instances(node, 1, 1, counts)
+                self._count_instances(node, least=1, most=1, counts=counts)
+        self._state_counts(counts)
+
+    def _state_counts(self, counts: dict[str, tuple[int, float, Part]]) -> None:
+        """Set a fixed count or a range for each container, from its minimum and maximum instances."""
         for id, (least, most, instance) in counts.items():
             component = self._elements.find(id)
             if component is None or component.section == "clients":

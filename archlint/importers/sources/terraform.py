@@ -15,7 +15,7 @@ from archlint.knowledge.words import word_list
 from archlint.production.parts import SourceFile
 
 _PLAN_ADVICE = "pass the output of `terraform show -json FILE`"
-_LEFT_OUT = ("Terraform", "Terragrunt")
+_TERRAFORM_FORMATS = ("Terraform", "Terragrunt")
 _MONITORING_WORDS = word_list("module that may watch a queue")
 _EXPORTED_BY = {
     ".tf": "pass its folder instead",
@@ -43,6 +43,7 @@ def _may_define_alarms(module: str) -> bool:
 
 
 def draft_from(sources: Sources, draft: Draft) -> None:
+    """Draft the cloud resources of Terraform's JSON plans and states, and of evaluated `.tf` files."""
     cloud = Cloud()
     for index, part in enumerate(part for file in sources.files for part in file.documents):
         kind = layout_of(part)
@@ -50,33 +51,45 @@ def draft_from(sources: Sources, draft: Draft) -> None:
             plan = Plan(part, kind, str(index), cloud)
             plan.add()
             draft.production.planned += plan.deletions()
+            # Item 0 of an empty or missing list is false, not an error.
             draft.production.has_plan |= bool(part["resource_changes"][0])
             draft.production.is_plan_partial |= bool(part["errored"].flag() or part["deferred_changes"][0])
     if evaluated := [item for file in sources.files if isinstance(file, EvaluatedFile) for item in file.resources]:
         from archlint.importers.expanders.hcl.resources import add_resources
 
         add_resources(evaluated, cloud)
-    for item in (item for file in sources.files if isinstance(file, EvaluatedFile) for item in file.for_cluster):
-        reason = f"`{item.type}` deploys to Kubernetes"
-        advice = "use `--from auto`"
-        lines = extent_of_values([item.body])
-        sources.skip(
-            Gap(
-                item.body.file.name,
+    _skip_kubernetes_resources(sources)
+
+    # Modules that weren't read may define alarms, and are missing from the bill.
+    modules = (
+        entry.subject.lower() for entry in sources.inventory.entries if entry.form.startswith(_TERRAFORM_FORMATS)
+    )
+    cloud.may_hide_alarms = any(map(_may_define_alarms, modules))
+    draft_resources(cloud, draft)
+    unread = [skipped for skipped in sources.inventory.of("unread") if skipped.form.startswith(_TERRAFORM_FORMATS)]
+    if unread and (first := next(iter(cloud), None)) is not None:
+        draft.top.add("system.billing.total", "resources that were not read", len(unread), first.origin)
+
+
+def _skip_kubernetes_resources(sources: Sources) -> None:
+    """Record each Terraform resource that deploys to Kubernetes as unread."""
+    for file in sources.files:
+        if not isinstance(file, EvaluatedFile):
+            continue
+        for resource in file.for_cluster:
+            reason = f"`{resource.type}` deploys to Kubernetes"
+            advice = "use `--from auto`"
+            lines = extent_of_values([resource.body])
+            gap = Gap(
+                resource.body.file.name,
                 "Terraform resource",
                 reason,
                 advice,
-                subject=item.type,
+                subject=resource.type,
                 fed_by=lines,
-                key=item.label,
+                key=resource.label,
             )
-        )
-    modules = (entry.subject.lower() for entry in sources.inventory.entries if entry.form.startswith(_LEFT_OUT))
-    cloud.may_hide_alarms = any(map(_may_define_alarms, modules))
-    draft_resources(cloud, draft)
-    unread = [skipped for skipped in sources.inventory.of("unread") if skipped.form.startswith(_LEFT_OUT)]
-    if unread and (first := next(iter(cloud), None)) is not None:
-        draft.top.add("system.billing.total", "resources that were not read", len(unread), first.origin)
+            sources.skip(gap)
 
 
 IMPORTER = Importer(

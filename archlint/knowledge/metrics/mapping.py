@@ -122,8 +122,12 @@ def _text_lists(record: Record) -> dict[str, tuple[str, ...]]:
 def _build_convention(record: Record, probes: Mapping[str, str]) -> Convention:
     histogram = record.optional_text("histogram") or ""
     failures = record.optional_text("failures") or ""
-    routes = {label: probes[kind] for kind in ("routes", "views", "spans") for label in record.texts(kind)}
-    without_probes = [*(f'{label}!~"{routes[label]}"' for label in routes), record.optional_text("without_probes")]
+    # Build PromQL matchers that exclude health checks, one for each label that names a route, view or span.
+    probe_pattern_by_label = {
+        label: probes[kind] for kind in ("routes", "views", "spans") for label in record.texts(kind)
+    }
+    probe_exclusions = [f'{label}!~"{pattern}"' for label, pattern in probe_pattern_by_label.items()]
+    without_probes = [*probe_exclusions, record.optional_text("without_probes")]
     convention = Convention(
         name=record.text("name"),
         used_for=record.texts("used_for"),
@@ -138,7 +142,7 @@ def _build_convention(record: Record, probes: Mapping[str, str]) -> Convention:
         from_spans=record.flag("from_spans"),
         also_failed=record.optional_text("also_failed") or "",
         without_probes=", ".join(filter(None, without_probes)),
-        routes=tuple(routes),
+        routes=tuple(probe_pattern_by_label),
         shared_name=record.flag("shared_name"),
         messages=record.optional_text("messages") or "",
         own_fault=record.optional_text("own_fault") or "",

@@ -53,6 +53,7 @@ class _LazyPriceList(PriceList):
         return self._cache[key, value]
 
     def _build_price(self, row: Mapping[str, Any]) -> Price:
+        """Convert a row of a built-in price file to a Price: lists become tuples, and sizes become bytes."""
         fields = dict(row)
         source = self._sources[fields.pop("source")]
         gib = fields.pop("memory_gib", None)
@@ -60,8 +61,8 @@ class _LazyPriceList(PriceList):
         fields["factors"] = tuple(row.get("factors", {}).items())
         fields |= {key: tuple(row[key]) for key in ("when", "unless", "by", "by_most") if key in row}
         fields["is_capacity"] = fields.pop("capacity", False)
-        fields["disk"] = (disk := fields.pop("disk_gb", None)) and disk * 1e9
-        included = fields.pop("copies", None) == "included"
-        return Price(
-            **fields, memory=gib and gib * 2**30, all_copies=included, source=source["title"], url=source["url"]
-        )
+        disk_gb = fields.pop("disk_gb", None)
+        fields["disk"] = disk_gb and disk_gb * 1e9
+        fields["memory"] = gib and gib * 2**30
+        fields["all_copies"] = fields.pop("copies", None) == "included"
+        return Price(**fields, source=source["title"], url=source["url"])

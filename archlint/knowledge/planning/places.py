@@ -49,6 +49,7 @@ def known_regions() -> dict[str, tuple[str, float]]:
     """Map each region to the nearest one with round-trip measurements, and the extra seconds to reach it."""
     regions = {city: (city, 0.0) for city in _CITIES}
     for city, others in _CITIES.items():
+        # Each entry has the form `regions in the same city | regions nearby`.
         same, _, near = others.partition("|")
         regions |= dict.fromkeys(same.split(), (city, 0.0)) | dict.fromkeys(near.split(), (city, DETOUR))
     return regions
@@ -71,9 +72,13 @@ def zones_in(region: str) -> list[str]:
 
 def round_trip(region: str, other: str) -> float:
     """Return the estimated round trip time between two regions, in seconds."""
-    (start, to_start) = known_regions()[region]
-    (end, to_end) = known_regions()[other]
-    return 0.0 if region == other else max(NEXT_DOOR, round_trips().get((start, end), 0.0) + to_start + to_end)
+    # Times are measured between some regions only, so add each end's detour to its nearest measured region.
+    start, start_detour = known_regions()[region]
+    end, end_detour = known_regions()[other]
+    if region == other:
+        return 0.0
+    measured = round_trips().get((start, end), 0.0)
+    return max(NEXT_DOOR, measured + start_detour + end_detour)
 
 
 @cache

@@ -106,7 +106,10 @@ class Price(NamedTuple):
 
     def is_assumed(self, words: Collection[str]) -> bool:
         """Return whether the price assumes a choice that the component's settings, given as `words`, leave open."""
-        return bool(self.assumes) and not any(word_of(word) in words for word, _ in self.factors)
+        if not self.assumes:
+            return False
+        chooses_priced_option = any(word_of(option) in words for option, _factor in self.factors)
+        return not chooses_priced_option
 
     def under(self, values: Collection[object]) -> Price:
         """Return the price times the factors for these values of a component's settings."""
@@ -178,7 +181,9 @@ def _inherit_unset_fields(price: Price, replaced: Price | None) -> Price:
         return price
     # A price that sets `vcpu` describes its own machine, so it inherits no size.
     inherited: tuple[str, ...] = _CONDITIONS if price.vcpu is not None else (*_CONDITIONS, "vcpu", "memory", "use")
-    if replaced.by or replaced.pays == "instance":
+    is_billed_by_setting = bool(replaced.by)  # such as provisioned IOPS
+    if is_billed_by_setting or replaced.pays == "instance":
+        # These also keep whether one price covers all replicas.
         inherited += ("all_copies",)
     return price._replace(**{name: getattr(replaced, name) for name in inherited if not getattr(price, name)})
 

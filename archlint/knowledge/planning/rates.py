@@ -72,6 +72,7 @@ class LedRates:
 
 def led_rates(capacities: Sequence[Capacity], technology: str = "postgresql", end: End = "usual") -> LedRates:
     """Return a single-leader database's rates. PostgreSQL's published rates fill in for those that it lacks."""
+    # The technology's own rows come last, so they override PostgreSQL's.
     rows = [capacity for name in ("postgresql", technology) for capacity in capacities if capacity.technology == name]
     writes_by_vcpu = {}
     reads_per_vcpu = []
@@ -110,7 +111,10 @@ def rates_of(capacities: Sequence[Capacity], lineage: Sequence[str], cluster: Cl
 
 
 def _rates_of_technology(capacities: Sequence[Capacity], technology: str, cluster: Cluster, end: End) -> Rates:
-    """Estimate a cluster's throughput by scaling the technology's published benchmarks to its size."""
+    """Estimate a cluster's throughput by scaling the technology's published benchmarks to its size.
+
+    `end` picks the "low", "usual" or "high" end of each benchmark's range.
+    """
 
     def published(
         serves: str, each: str = "vcpu", source_technology: str = technology, times: float = 1.0
@@ -131,20 +135,24 @@ def _rates_of_technology(capacities: Sequence[Capacity], technology: str, cluste
     vcpu_per_copies = vcpu * nodes * COPIES / cluster.copies
     if technology in _LEADER_STORES:
         node_rates = led_rates(capacities, technology, end)
-        best_case_factor = WRITES * max(1.0, vcpu / node_rates.points[-1][0]) if end == "high" else 1.0
+        # At best, writes scale beyond the largest benchmark, and each is only one row of a benchmark transaction.
+        largest_benchmark_vcpu, _ = node_rates.points[-1]
+        best_case_factor = WRITES * max(1.0, vcpu / largest_benchmark_vcpu) if end == "high" else 1.0
         return Rates(node_rates.reads * total_vcpu, node_rates.writes(vcpu) * best_case_factor * shards)
     match technology:
         case "redis" | "valkey":
+            # Large nodes may have I/O threads, so they get Valkey's rates. All nodes read, but only leaders write.
             benchmarked = "valkey" if vcpu >= THREADED or end == "high" else "redis"
             return Rates(
-                published("operations", "shard", benchmarked, nodes),
-                published("operations", "shard", benchmarked, shards),
+                reads=published("operations", "shard", benchmarked, times=nodes),
+                writes=published("operations", "shard", benchmarked, times=shards),
             )
         case "mongodb":
             return Rates(published("operations", times=total_vcpu), published("operations", times=vcpu * shards))
         case "cockroachdb":
+            # The benchmark counts TPC-C transactions, each of `STATEMENTS` simple operations.
             operations = published("transactions", times=STATEMENTS * total_vcpu * (WRITES if end == "high" else 1))
-            return Rates(None, operations)
+            return Rates(writes=operations)
         case "elasticsearch" | "opensearch":
             return Rates(
                 published("reads", "vcpu", "opensearch", total_vcpu),

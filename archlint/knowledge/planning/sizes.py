@@ -26,11 +26,12 @@ _SHARED_CORE_GIB = {"db-f1-micro": 0.6, "db-g1-small": 1.7}
 def named(machines: Iterable[Price], name: str) -> list[Price]:
     """Return the prices of a machine type: listed ones first, then those derived from its family, nearest first."""
     listed_machines = list(machines)
+    # AWS renamed this suffix, and the price list has the new one.
     name = name.replace(".elasticsearch", ".search")
     if custom := _CUSTOM.fullmatch(name.lower()):
-        return list(
-            _custom_machine_price(listed_machines, name, custom[1] or "n1", int(custom[2]), int(custom[3]) * 2**20)
-        )
+        # A custom Google machine, such as `n2-custom-4-8192`. Without a series, it is N1.
+        series, vcpu, memory_mib = custom.groups()
+        return list(_custom_machine_price(listed_machines, name, series or "n1", int(vcpu), int(memory_mib) * 2**20))
     return [
         *(machine for machine in listed_machines if machine.item.lower() == name.lower()),
         *_scaled_from_family(listed_machines, name),
@@ -41,7 +42,8 @@ def database_memory(prices: PriceList, name: str) -> float | None:
     """Return the bytes of memory of a machine type of Amazon RDS or Cloud SQL; None if it is not known."""
     name = name.lower()
     if custom := _CUSTOM.match(name.removeprefix("db-")):
-        return int(custom[3]) * 2**20
+        _series, _vcpu, memory_mib = custom.groups()
+        return int(memory_mib) * 2**20
     if name in _SHARED_CORE_GIB:
         return _SHARED_CORE_GIB[name] * 2**30
     if name.startswith("db-"):
@@ -74,9 +76,9 @@ def _custom_machine_price(machines: Sequence[Price], name: str, series: str, vcp
         next(_scaled_from_family(machines, f"{series}-{kind}-{vcpu}"), None) for kind in ("standard", "highmem")
     )
     if standard and highmem and standard.memory and highmem.memory and highmem.memory > standard.memory:
-        usd = standard.usd + (memory - standard.memory) * (highmem.usd - standard.usd) / (
-            highmem.memory - standard.memory
-        )
+        extra_memory = memory - standard.memory
+        extra_usd = extra_memory * (highmem.usd - standard.usd) / (highmem.memory - standard.memory)
+        usd = standard.usd + extra_usd
         yield standard._replace(item=name, usd=usd * CUSTOM_SURCHARGE, memory=memory)
 
 
@@ -87,7 +89,9 @@ def family_of(name: str) -> tuple[str, float]:
     A name in an unknown format is its own family, with size 1.
     """
     if match := _AWS.fullmatch(name.lower()):
-        return f"{match[1]}.*{match[4] or ''}", int(match[2] or 1) * _STEPS[match[3]]
+        family, multiple, size_word, suffix = match.groups(default="")
+        return f"{family}.*{suffix}", int(multiple or 1) * _STEPS[size_word]
     if match := _GCP_OR_AZURE.fullmatch(name.lower()):
-        return f"{match[1]}*{match[3]}", int(match[2])
+        family, vcpu, suffix = match.groups()
+        return f"{family}*{suffix}", int(vcpu)
     return name, 1.0

@@ -41,10 +41,12 @@ def read_block(entry: KeyInContext) -> TranslatedBlock | None:
     meanings: dict[Path, FieldMeaning] = {}
     left_out = []
     notes = []
+    # If several keys mean the same field, the best-ranked one gets it and the others are left out.
     for keys, value in sorted(_leaves(entry.value), key=lambda leaf: _rank(leaf[0][-1])):
         meaning = _meaning_of_leaf(entry, keys[-1], value)
         if meaning is None or meaning.route in meanings:
             left_out.append(".".join(keys))
+            # The synonym table may have advice on the dropped key: a note without a target field.
             advice = named_meaning(replace(entry, key=f"{entry.key}_{keys[-1]}", value=value))
             if advice and not advice.route:
                 notes.append(advice.note)
@@ -73,6 +75,7 @@ def _meaning_of_leaf(block: KeyInContext, key: str, value: object) -> FieldMeani
         if not meaning or not meaning.route:
             continue
         corrected = guess(meaning.slot, meaning.value)
+        # A second reading, such as `30ms` next to `30s`, means that the unit is unclear.
         if corrected and corrected.other is None:
             return replace(meaning, value=corrected.value)
     return None
@@ -86,14 +89,15 @@ def _candidates(block: KeyInContext, key: str, value: object) -> Iterator[FieldM
     block_meaning = meaning_of_key(replace(leaf, technology=None))  # a field, not a setting
     if block_meaning is None or not block_meaning.route:
         return
+    # A generic key, such as `size` or `name`, holds the value of the block's own field.
     main_field = block_meaning.slot.main_field or block_meaning.slot
-    main_keys = _KEYS_OF_NUMBER if main_field.dimensions else _KEYS_OF_WORD
-    if key in main_keys:
+    generic_keys = _KEYS_OF_NUMBER if main_field.dimensions else _KEYS_OF_WORD
+    if key in generic_keys:
         yield meaning_of_value(leaf) or block_meaning
+
+    # On its own, the key must name a field that other tools group with the block's, such as `mean` with `peak`.
     key_meaning = meaning_of_key(replace(leaf, key=key))
-    if (
-        key_meaning
-        and key_meaning.route
-        and any({block_meaning.route[0], key_meaning.route[0]} <= fields for fields in _FIELDS_OF_ONE_BLOCK)
-    ):
-        yield key_meaning
+    if key_meaning and key_meaning.route:
+        both_fields = {block_meaning.route[0], key_meaning.route[0]}
+        if any(both_fields <= group for group in _FIELDS_OF_ONE_BLOCK):
+            yield key_meaning

@@ -94,7 +94,7 @@ class Corrector:
             self.tree.put(path, {key: value for key, value in self.tree.at(path).items() if key != "any_of"})
 
     @property
-    def is_exhausted(self) -> bool:
+    def is_at_suggestion_limit(self) -> bool:
         """Return whether the limit on suggestions for one file is reached."""
         return len(self.problems) + len(self.moves) + len(self.splits) >= MAX_SUGGESTIONS
 
@@ -136,7 +136,9 @@ class Corrector:
         assert item is not None
         self.tree.add(site.slot, site.meant, {})
         if _is_unnamed_item(item, site.value):
-            name = "main" if site.written[-1] == site.meant[-1] else str(site.written[-1])
+            # A key that was corrected, such as `database` to `datastores`, serves as the item's name.
+            was_key_corrected = site.written[-1] != site.meant[-1]
+            name = str(site.written[-1]) if was_key_corrected else "main"
             hint = f"Nest the fields under a name, such as `{name}:`."
             self._report_key(site.written, f"`{site.meant[-1]}` needs named entries, not fields", hint)
             self._visit(LocatedValue(item, site.value, site.written, (*site.meant, name)))
@@ -149,7 +151,7 @@ class Corrector:
     def _visit_item(self, site: LocatedValue) -> None:
         """Visit a named item. Move a service that is really another kind of component to its section."""
         is_invalid_service = site.meant[:-1] == ("services",) and not site.slot.accepts(site.value)
-        section = section_of(site.value) if is_invalid_service and not self.is_exhausted else None
+        section = section_of(site.value) if is_invalid_service and not self.is_at_suggestion_limit else None
         if section is None:
             self._visit(site)
             return
@@ -223,8 +225,9 @@ class Corrector:
 
     def _entry_with_context(self, invalid: _InvalidEntry) -> KeyInContext:
         """Return the invalid entry with the context needed to interpret it: sibling keys, technology and zones."""
-        technology = self.tree.at((*invalid.holder.meant[:2], "technology"))
-        consumes = self.tree.at((*invalid.holder.meant[:2], "consumes")) is not ABSENT
+        component = invalid.holder.meant[:2]  # its section and name
+        technology = self.tree.at((*component, "technology"))
+        consumes = self.tree.at((*component, "consumes")) is not ABSENT
         return KeyInContext(
             invalid.holder.slot,
             invalid.key,
@@ -243,9 +246,12 @@ class Corrector:
         return tuple(zone for zones in zones_by_region if isinstance(zones, list | dict) for zone in zones)
 
     def _can_correct_now(self, invalid: _InvalidEntry) -> bool:
-        """Return whether the entry can be corrected independently of other elements."""
+        """Return whether the entry can be corrected without waiting for other corrections.
+
+        That is so if no suggestion will be made, or if its key names a field in or below its own mapping.
+        """
         return (
-            self.is_exhausted
+            self.is_at_suggestion_limit
             or invalid.key in invalid.holder.slot.fields
             or bool(local_meaning(self._entry_with_context(invalid)))
         )
@@ -266,7 +272,7 @@ class Corrector:
         )
         entry = self._entry_with_context(invalid)
         problem = messages.wrong_value(site.slot, site.value, site.written, site.meant)
-        if self.is_exhausted:
+        if self.is_at_suggestion_limit:
             self._correct_value(site)
         elif meaning := meaning_of_value(entry):
             self._move_to_meant_field(meaning, invalid, problem)
@@ -278,21 +284,22 @@ class Corrector:
     def _correct_unknown_key(self, invalid: _InvalidEntry) -> None:
         """Move the entry to the fields that it means. If these are not known, say where to look."""
         problem = Problem("MAN002", messages.unknown_key(invalid.holder.meant, invalid.key), invalid.written, "key")
-        if self.is_exhausted:
+        if self.is_at_suggestion_limit:
             self.problems.append(problem)
             return
         entry = self._entry_with_context(invalid)
         meaning = meaning_of_key(entry)
-        if meaning and meaning.is_slip:
+        if meaning and meaning.is_typo:
             problem = replace(problem, message=f"{problem.message}; did you mean `{meaning.route[0]}`?")
             entry = replace(entry, key=str(meaning.route[0]))
         if meaning and meaning.fits:
             self._move_to_meant_field(meaning, invalid, problem)
         elif block := read_block(entry):
             self._split_block(block, invalid, problem)
-        elif meaning and meaning.is_slip:
+        elif meaning and meaning.is_typo:
             self._move_to_meant_field(meaning, invalid, problem)
         elif meaning and meaning.start is entry.holder:
+            # The key resembles a field of this mapping, but that field can't take the value.
             self.problems.append(replace(problem, hint=messages.nearest_field(meaning), advises_removal=True))
         else:
             hint = messages.no_such_field(entry.holder, invalid.key)
@@ -301,13 +308,14 @@ class Corrector:
     def _correct_value(self, site: LocatedValue) -> None:
         """Report an invalid value, and put a corrected value or an example into the tree."""
         problem = messages.wrong_value(site.slot, site.value, site.written, site.meant)
-        if self.is_exhausted:
+        if self.is_at_suggestion_limit:
             self.problems.append(problem)
             self.tree.put(site.meant, example(site.slot))
         elif site.meant == ("archlint",) and guess(site.slot, site.value) is None:
+            # `archlint` is the format version, which has only one valid value.
             self._place_value(replace(site, value=messages.VERSION), MovedValue(problem, site.meant))
-        elif word := meant_item(site.slot, site.value):
-            self._place_value(replace(site, value=word), MovedValue(problem, site.meant))
+        elif synonym_choice := meant_item(site.slot, site.value):
+            self._place_value(replace(site, value=synonym_choice), MovedValue(problem, site.meant))
         else:
             self._place_value(site, MovedValue(problem, site.meant, is_certain=True))
 
@@ -336,15 +344,17 @@ class Corrector:
             hint = messages.advice(meaning)
             self.problems.append(replace(problem, hint=hint, advises_removal=not meaning.note_has_replacement))
             return
-        site = LocatedValue(meaning.slot, meaning.value, invalid.written, target)
+        site = LocatedValue(meaning.slot, meaning.value, written=invalid.written, meant=target)
+
+        # A mapping that is replaced by another value loses its keys, which the user must be told.
         is_unchanged_value = meaning.value is invalid.value
-        dropped = list(invalid.value) if isinstance(invalid.value, dict) and not is_unchanged_value else []
-        note = f"{meaning.note} {messages.left_out(dropped)}".strip()
-        move = MovedValue(
-            problem, target, note, meaning.is_certain and not dropped, condition=messages.condition(meaning)
-        )
-        joins_list = isinstance(self.tree.written_value(target), list) and isinstance(self.tree.at(target), list)
-        if joins_list and not isinstance(site.value, dict | list):
+        dropped_keys = list(invalid.value) if isinstance(invalid.value, dict) and not is_unchanged_value else []
+        note = f"{meaning.note} {messages.left_out(dropped_keys)}".strip()
+        is_certain = meaning.is_certain and not dropped_keys
+        move = MovedValue(problem, target, note, is_certain, condition=messages.condition(meaning))
+
+        target_is_list = isinstance(self.tree.written_value(target), list) and isinstance(self.tree.at(target), list)
+        if target_is_list and not isinstance(site.value, dict | list):
             self._join_list(site, move)
         elif is_unchanged_value and is_traversable(site.slot, site.value):
             self._move_collection(site, move, is_in_place=target[:-1] == invalid.holder.meant)
@@ -355,31 +365,40 @@ class Corrector:
             self._place_value(site, move)
 
     def _target_path(self, meaning: FieldMeaning, holder: LocatedValue) -> Path | None:
-        """Return the path of the meant field in the corrected tree; None if it belongs to other elements."""
+        """Return the concrete path of the field that a key in `holder` was meant for, or None if that is ambiguous.
+
+        The schema gives a route with wildcards, such as `services.*.calls.*.timeout`. Each needs a name or an index.
+        """
+        # As far as the route equals that of `holder`, the names come from the holder's own path.
         route = meaning.start.route
         shared_length = 0
         for meant_step, written_step in zip(route, holder.slot.route, strict=False):
             if meant_step != written_step:
                 break
             shared_length += 1
-        # The field is on items of another collection, and there is no telling which of them.
-        if ANY_NAME in route[shared_length:] and shared_length < len(holder.meant):
-            return None
         path = holder.meant[:shared_length]
-        for step in (*route[shared_length:], *meaning.route):
-            item: str | int | None = step
-            if step == ANY_NAME:
-                # Put a reference on the first of several items, so that this run can validate it too.
-                item = self._item_key(path, holder, first_will_do=meaning.slot.is_reference or not shared_length)
+        remaining_route = route[shared_length:]
+
+        is_outside_holder = shared_length < len(holder.meant)
+        if is_outside_holder and ANY_NAME in remaining_route:
+            return None  # the field is on items of another collection, and there is no telling which
+
+        for step in (*remaining_route, *meaning.route):
+            if step != ANY_NAME:
+                path = (*path, step)
+                continue
+            # Put a reference on the first of several items, so that this run can validate it too.
+            item = self._item_key(path, holder, first_will_do=meaning.slot.is_reference or not shared_length)
             if item is None:
                 return None
             path = (*path, item)
         return path
 
     def _item_key(self, path: Path, holder: LocatedValue, first_will_do: bool) -> str | int | None:
-        """Return the key or index of a collection's only item, or a name for a first topic or broker.
+        """Choose the item of the collection at `path` that gets a moved field, and return its key or index.
 
-        Of several items, return the first if `first_will_do`. None means that no item can be chosen.
+        That is its only item, or the first of several if `first_will_do`. If there are no topics or brokers yet, a new
+        one is named after `holder`. Otherwise the result is None.
         """
         items = self.tree.at(path)
         if items in (ABSENT, {}, []):
@@ -390,11 +409,15 @@ class Corrector:
         return next(iter(items)) if isinstance(items, dict) else 0
 
     def _move_collection(self, site: LocatedValue, move: MovedValue, is_in_place: bool) -> None:
-        """Suggest renaming, moving or merging a misplaced mapping or list, and visit it at its new place."""
+        """Suggest renaming, moving or merging a misplaced mapping or list, and visit it at its new place.
+
+        `is_in_place` means that it stays in the same parent mapping, so only its key is wrong.
+        """
         key = str(site.meant[-1])
-        if self.tree.at(site.meant) is not ABSENT and isinstance(self.tree.written_value(site.meant), dict | list):
+        is_target_set = self.tree.at(site.meant) is not ABSENT
+        if is_target_set and isinstance(self.tree.written_value(site.meant), dict | list):
             self.problems.append(replace(move.problem, hint=f"Move its contents into `{key}`. {move.note}".strip()))
-        elif is_in_place and self.tree.at(site.meant) is ABSENT:
+        elif is_in_place and not is_target_set:
             correction = Correction(site.written, "key", key, move.is_certain)
             hint = f"Replace `{site.written[-1]}:` with `{key}:`. {move.note}".strip()
             self.problems.append(replace(move.problem, hint=hint, correction=correction))
@@ -405,7 +428,8 @@ class Corrector:
     def _join_list(self, site: LocatedValue, move: MovedValue) -> None:
         """Add a misplaced value to the list that it belongs in, and report it."""
         items = guess(site.slot, site.value) or ValueGuess(example(site.slot))
-        self.tree.connect((*site.meant, len(self.tree.at(site.meant))), site.written)
+        new_item_path = (*site.meant, len(self.tree.at(site.meant)))
+        self.tree.connect(new_item_path, site.written)
         self.tree.add(site.slot, site.meant, items.value)
         self.tree.doubts.add(site.meant)
         hint = f"Remove it and add `{flow(items.value).strip('[]')}` to the `{site.meant[-1]}` list."
@@ -414,31 +438,39 @@ class Corrector:
     def _place_value(self, site: LocatedValue, move: MovedValue) -> None:
         """Put the corrected value into the tree, or an example if it cannot be corrected, and record the move."""
         corrected = guess(site.slot, site.value)
-        value = corrected or ValueGuess(example(site.slot))
+        suggestion = corrected or ValueGuess(example(site.slot))
         if corrected is None:
             self.tree.examples.add(site.meant)
         self.tree.connect(site.meant, site.written)
-        agrees = self.tree.add(site.slot, site.meant, value.value)
-        is_in_place = self.tree.written_path(site.meant[:-1]) == site.written[:-1]
-        if not agrees and is_in_place:
+        agrees_with_existing = self.tree.add(site.slot, site.meant, suggestion.value)
+
+        # A conflict, or a value that is none of the choices, needs the user's decision. It gets only a hint.
+        stays_in_mapping = self.tree.written_path(site.meant[:-1]) == site.written[:-1]
+        if not agrees_with_existing and stays_in_mapping:
             line = flow({site.meant[-1]: self.tree.at(site.meant)})[1:-1]
             hint = f"Another key here already sets `{line}`. Keep only the correct one. {move.note}".strip()
             self.problems.append(replace(move.problem, hint=hint))
             return
-        if corrected is None and is_in_place and (choice := messages.choice_of_words(site.slot)):
-            self.problems.append(replace(move.problem, hint=choice, advises_removal=True))
+        if corrected is None and stays_in_mapping and (choices_hint := messages.choice_of_words(site.slot)):
+            self.problems.append(replace(move.problem, hint=choices_hint, advises_removal=True))
             return
+
         note = move.note or _note_on_guess(site, corrected)
-        if not agrees:
+        if not agrees_with_existing:
             note = messages.stated_twice(site.meant)
-        is_certain = move.is_certain and value.is_certain and agrees
+        is_certain = move.is_certain and suggestion.is_certain and agrees_with_existing
         self.moves.append(
-            replace(move, note=note, is_certain=is_certain, is_example=corrected is None, other=value.other)
+            replace(move, note=note, is_certain=is_certain, is_example=corrected is None, other=suggestion.other)
         )
-        # The move may have created parent mappings, which must be checked for required keys too.
-        for length in range(1, len(site.meant)):
-            if (slot := MANIFEST.below(site.meant[:length])) and slot.fields:
-                self._mappings[site.meant[:length]] = slot
+        self._track_parent_mappings(site.meant)
+
+    def _track_parent_mappings(self, path: Path) -> None:
+        """Queue the mappings above a moved value for the check of required keys, as the move may have created them."""
+        for length in range(1, len(path)):
+            parent = path[:length]
+            schema = MANIFEST.below(parent)
+            if schema and schema.fields:
+                self._mappings[parent] = schema
 
     def _add_missing_keys(self) -> None:
         """Report and fill in the required keys that mappings leave out. Also report `to` next to `any_of`."""
@@ -452,20 +484,24 @@ class Corrector:
                 self._report_key(self.tree.written_path(path), messages.ONE_TARGET_MESSAGE, "Remove `to` or `any_of`.")
                 self._with_two_targets.append(path)
             for key in needed_keys(slot):
+                # A call's only required key is `to`, and `any_of` replaces it.
                 if key not in mapping and "any_of" not in mapping:
                     self._add_missing_key(slot.fields[key], (*path, key), nulls)
 
     def _add_missing_key(self, field: SchemaNode, path: Path, nulls: frozenset[Path]) -> None:
         """Put an example value for a required key into the tree, and report that the key is missing."""
         services = self.tree.at(("services",))
-        is_entry = path[-1] == "entry" and isinstance(services, dict) and services
-        self.tree.put(path, next(iter(services)) if is_entry else example(field))
+        if path[-1] == "entry" and isinstance(services, dict) and services:
+            self.tree.put(path, next(iter(services)))  # a flow's entry must name a declared component
+        else:
+            self.tree.put(path, example(field))
         self.tree.examples.add(path)
         # Don't report it twice: the reader reports nulls, and a suggested mapping already includes the key.
         if self.tree.written_path(path) not in nulls and self.tree.is_written_mapping(path[:-1]):
             message = f"missing field `{path[-1]}` in {messages.describe_path(path[:-1])}"
             problem = Problem("MAN002", message, self.tree.written_path(path[:-1]), "key")
-            self.moves.append(MovedValue(problem, path, is_example=path != ("archlint",)))
+            is_format_version = path == ("archlint",)  # it has only one valid value
+            self.moves.append(MovedValue(problem, path, is_example=not is_format_version))
 
     def _report_key(self, written: Path, message: str, hint: str, correction: Correction | None = None) -> None:
         """Record a MAN002 problem at the key of this path."""
@@ -480,23 +516,31 @@ def _note_on_guess(site: LocatedValue, corrected: ValueGuess | None) -> str:
     if corrected is None:
         return messages.meaning_of_field(site.slot)
     if isinstance(site.value, list) and not isinstance(corrected.value, list | dict):
+        # Only the first item of the list is kept.
         return messages.left_out([flow(item) for item in site.value[1:]])
     is_single_value = not isinstance(site.value, dict | list)
     if is_single_value and site.slot.fields and isinstance(corrected.value, dict) and len(corrected.value) == 1:
-        return site.slot.fields[next(iter(corrected.value))].summary
+        # The scalar was wrapped in a mapping, as in `{technology: mysql}`.
+        (added_key,) = corrected.value
+        return site.slot.fields[added_key].summary
     return ""
 
 
 def _is_unnamed_item(item: SchemaNode, mapping: dict[str, object]) -> bool:
     """Return whether a mapping of names holds the fields of one item, as `database: {technology: mysql}` does."""
-    if not item.fields or len(item.route) > 2:
+    is_directly_in_section = len(item.route) <= 2  # as in `datastores.*`
+    if not item.fields or not is_directly_in_section:
         return False
     scalar_keys = [key for key, value in mapping.items() if not isinstance(value, dict)]
+    # `type` and `engine` are what other tools call `technology`.
     return any(key in item.fields or key in ("type", "engine") for key in scalar_keys)
 
 
 def _named_item(site: LocatedValue, item: SchemaNode, index: int) -> LocatedValue:
-    """Return a list item as if it were written under its name in a mapping."""
+    """Return a list item as if it were written under its name in a mapping.
+
+    `web`, `{name: web, replicas: 2}` and `{web: {replicas: 2}}` all get the name `web`.
+    """
     value = site.value[index]
     written = (*site.written, index)
     name = f"item-{index + 1}"

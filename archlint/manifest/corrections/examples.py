@@ -17,7 +17,8 @@ _FALLBACK_EXAMPLES = (True, 1, "2026-11-15")
 @cache
 def example(slot: SchemaNode) -> object:
     """Return a valid example for a field: the hand-written one from its question, or a generic one for its type."""
-    written = _written_examples().get(_field_identity(slot), "failed" if slot.kind == "dead_letter" else None)
+    example_topic = "failed" if slot.kind == "dead_letter" else None
+    written = _written_examples().get(_field_identity(slot), example_topic)
     return next(value for value in (written, *_examples_of_type(slot), *_FALLBACK_EXAMPLES) if slot.accepts(value))
 
 
@@ -28,12 +29,14 @@ def parse_value(text: str) -> Any:
 
 def needed_keys(slot: SchemaNode) -> list[str]:
     """Return the keys without which the mapping is not valid."""
+    # A call needs either `to` or `any_of`, so its model marks neither as required.
     if "any_of" in slot.fields and "to" in slot.fields:
         return ["to"]
     return [key for key, field in slot.fields.items() if field.is_needed]
 
 
 def _examples_of_type(slot: SchemaNode) -> list[object]:
+    """Return candidate examples for a field's type, the best first. The caller takes the first valid one."""
     if slot.dimensions:
         return [parse_value(units.example(slot.dimensions[0]))]
     if text := slot.note(Text):
@@ -42,6 +45,7 @@ def _examples_of_type(slot: SchemaNode) -> list[object]:
         return [{key: example(slot.fields[key]) for key in needed_keys(slot) or _usual_keys(slot)}]
     if slot.list_item:
         item = example(slot.list_item)
+        # The second candidate is for lists that need two items.
         return [[item], [item, "other"]]
     if slot.named_item:
         return [{"main": example(slot.named_item)}]
@@ -53,15 +57,18 @@ def _usual_keys(slot: SchemaNode) -> list[str]:
     assert slot.model is not None
     if slot.model.SHORT:
         return [slot.model.SHORT.key]
-    # A component is valid without any keys.
-    if "description" in slot.fields:
+    is_component = "description" in slot.fields
+    if is_component:  # it is valid without any keys
         return []
     return [key for key in slot.fields if key in slot.model.__annotations__][:1]
 
 
 def _field_identity(slot: SchemaNode) -> tuple[object, str]:
     """Return a key that is equal for the same field in several places, such as calls of services and of jobs."""
-    return slot.parent and (slot.parent.model or slot.parent.route), slot.route[-1]
+    parent = slot.parent
+    declared_in = (parent.model or parent.route) if parent else None
+    field_name = slot.route[-1]
+    return declared_in, field_name
 
 
 @cache

@@ -45,16 +45,17 @@ class SplitBlock:
 
 def with_fix_of_split(split: SplitBlock, tree: CorrectedTree) -> Problem:
     """Return the block's problem, with a hint that lists the lines which replace the block."""
-    block = split.problem.path
-    lines = dict.fromkeys(_line_of(MovedValue(split.problem, target), tree) for target in split.targets)
-    replaced = [block]
+    block_path = split.problem.path
+    line_paths = dict.fromkeys(_line_of(MovedValue(split.problem, target), tree) for target in split.targets)
+    replaced = [block_path]
     replacements = []
-    for line in lines:
-        text = f"`{_entry_text(line[-1], tree.at(line), tree)}`"
-        is_beside_block = tree.written_path(line[:-1]) == block[:-1]
-        replacements.append(text if is_beside_block else f"{text} {_place_in_words(line[:-1])}")
-        if is_beside_block and tree.written_value(line) is not ABSENT:
-            replaced.append(tree.written_path(line))
+    for path in line_paths:
+        text = f"`{_entry_text(path[-1], tree.at(path), tree)}`"
+        is_beside_block = tree.written_path(path[:-1]) == block_path[:-1]
+        replacements.append(text if is_beside_block else f"{text} {_place_in_words(path[:-1])}")
+        # The new line also replaces a sibling key that already sets this field.
+        if is_beside_block and tree.written_value(path) is not ABSENT:
+            replaced.append(tree.written_path(path))
     keys = _listed_keys(dict.fromkeys(replaced))
     instruction = f"Replace all of {keys} with {listed(replacements)}." if replacements else f"Remove all of {keys}."
     sentences = [instruction, *(f"Set {line}." for line in split.elsewhere), split.note]
@@ -70,6 +71,7 @@ def with_fixes(moves: Iterable[MovedValue], tree: CorrectedTree) -> Iterator[Pro
         correction = _correction(line, group, tree)
         for move in group:
             hint = f"{_instruction(move, line, correction, tree)} {move.note}".strip()
+            # A guessed fix is conditional: "You may mean ... If so, write ...".
             if move.condition:
                 hint = f"{move.condition}, {hint[0].lower()}{hint[1:]} Otherwise just remove it."
             message = _message(move, tree)
@@ -88,8 +90,10 @@ def _message(move: MovedValue, tree: CorrectedTree) -> str:
 def _line_of(move: MovedValue, tree: CorrectedTree) -> Path:
     """Return the path of the line to rewrite: the target's entry in the innermost collection that the user wrote."""
     target = move.target
-    if isinstance(target[-1], int) and tree.written_path(target) == move.problem.path:
-        return target
+    is_list_item = isinstance(target[-1], int)
+    if is_list_item and tree.written_path(target) == move.problem.path:
+        return target  # the item is corrected where it stands
+    # Walk up until the parent is a mapping in the text. The top level always is.
     length = next(length for length in range(len(target), 0, -1) if tree.is_written_mapping(target[: length - 1]))
     return target[:length]
 
@@ -99,30 +103,43 @@ def _correction(line: Path, group: list[MovedValue], tree: CorrectedTree) -> Cor
     is_certain = all(move.is_certain for move in group) and not tree.is_in_doubt(line)
     holder = tree.written_path(line[:-1])
     written = tree.written_path(line)
-    existing = [written] if written[:-1] == holder and tree.written_value(line) is not ABSENT else []
-    sources = [move.problem.path for move in group if value_at(tree.document.data, move.problem.path) is not ABSENT]
-    sources = [path for path in sources if path != holder]  # a missing key is reported at its parent
-    replaced = _collapse_emptied_mappings(list(dict.fromkeys([*existing, *sources])), holder, tree)
+    is_already_written = written[:-1] == holder and tree.written_value(line) is not ABSENT
+
+    # The new line replaces its old version, and each entry that moved into it.
+    sources = [written] if is_already_written else []
+    for move in group:
+        source = move.problem.path
+        # A missing key is reported at its parent, which must stay.
+        if value_at(tree.document.data, source) is not ABSENT and source != holder:
+            sources.append(source)
+    replaced = _collapse_emptied_mappings(list(dict.fromkeys(sources)), holder, tree)
     value = _value_as_typed(line, replaced, tree)
-    if isinstance(line[-1], int) or (replaced == [written] and written[-1] == line[-1] and existing):
+
+    key = line[-1]
+    only_value_changes = is_already_written and replaced == [written] and written[-1] == key
+    if isinstance(key, int) or only_value_changes:
         return Correction(written, "value", _value_text(value, tree), is_certain)
-    text = _entry_text(line[-1], value, tree)
-    replaced_in_place = next((path for path in replaced if path[:-1] == holder), None)
-    removed = tuple(path for path in replaced if path != replaced_in_place)
-    if replaced_in_place is None:
+
+    # Overwrite the first replaced entry of the same mapping, if there is one, and remove the others.
+    text = _entry_text(key, value, tree)
+    overwritten = next((path for path in replaced if path[:-1] == holder), None)
+    removed = tuple(path for path in replaced if path != overwritten)
+    if overwritten is None:
         return Correction(holder, "addition", text, is_certain, removed)
-    return Correction(replaced_in_place, "entry", text, is_certain, removed)
+    return Correction(overwritten, "entry", text, is_certain, removed)
 
 
 def _value_as_typed(line: Path, sources: list[Path], tree: CorrectedTree) -> object:
     """Return the corrected value of a line, in the spelling of the entries that it replaces."""
     value = tree.at(line)
     literals = (literal for source in sources for _, literal in literals_below(source, tree.document))
-    numbers = {str(literal.value): literal.text for literal in literals if type(literal.value) in (int, float)}
+    typed_text_by_number = {
+        str(literal.value): literal.text for literal in literals if type(literal.value) in (int, float)
+    }
     if isinstance(value, str):
         # A number that becomes a name or a version keeps its digits: `postgresql@16.10`.
         name, at_sign, number = value.rpartition("@")
-        value = name + at_sign + numbers.get(number, number)
+        value = name + at_sign + typed_text_by_number.get(number, number)
     return as_typed(value, tree.document, sources)
 
 
@@ -132,6 +149,7 @@ def _collapse_emptied_mappings(paths: list[Path], holder: Path, tree: CorrectedT
     for path in paths:
         outer = value_at(tree.document.data, path[:-1])
         is_emptied = isinstance(outer, dict) and all((*path[:-1], key) in paths for key in outer)
+        # Only a direct field of `holder` is removed whole, never a section or a component.
         is_field = path[:-2] == holder and len(holder) > 1
         collapsed.append(path[:-1] if is_emptied and is_field else path)
     return list(dict.fromkeys(collapsed))
@@ -146,16 +164,26 @@ def _instruction(move: MovedValue, line: Path, correction: Correction, tree: Cor
     if len(text) > _LONGEST_LINE:
         return f"Move it to `{'.'.join(map(str, move.target))}`."
     suggestion = f"your own value, such as `{text}`" if move.is_example else f"`{text}`"
+    # An ambiguous value has a second reading, such as `30ms` next to `30s`.
     if move.other is not None and line == move.target and not is_item:
         suggestion += f" or `{_entry_text(line[-1], move.other, tree)}`"
-    if correction.replaces == "entry" and correction.path == move.problem.path[:-1] and not correction.removed:
-        return f"Replace all of `{correction.path[-1]}` with {suggestion}."
+    return _edit_in_words(correction, suggestion, move.problem.path, line)
+
+
+def _edit_in_words(correction: Correction, suggestion: str, problem_path: Path, line: Path) -> str:
+    """Return the sentence that says where to write `suggestion`, and which keys it replaces."""
+    replaces_entry = correction.replaces == "entry"
     if not correction.removed:
-        return f"{'Add' if correction.replaces == 'addition' else 'Write'} {suggestion}."
+        replaces_parent = replaces_entry and correction.path == problem_path[:-1]
+        if replaces_parent:
+            return f"Replace all of `{correction.path[-1]}` with {suggestion}."
+        verb = "Add" if correction.replaces == "addition" else "Write"
+        return f"{verb} {suggestion}."
+
     is_same_mapping = all(path[:-1] == correction.path[:-1] for path in correction.removed)
-    if correction.replaces == "entry" and is_same_mapping:
+    if replaces_entry and is_same_mapping:
         return f"Replace {_listed_keys([correction.path, *correction.removed])} with {suggestion}."
-    replaced = f", replacing `{correction.path[-1]}`" if correction.replaces == "entry" else ""
+    replaced = f", replacing `{correction.path[-1]}`" if replaces_entry else ""
     return f"Remove {_listed_keys(correction.removed)} and write {suggestion} {_place_in_words(line[:-1])}{replaced}."
 
 

@@ -111,7 +111,7 @@ class KeyInContext:
 class FieldMeaning:
     """The field at `route` below `start`, with the value that it gets. Without a route, only the note is known.
 
-    `is_slip` marks a typo. `is_guess` marks a match on a similar word alone, whose fix is offered conditionally.
+    `is_guess` marks a match on a similar word alone, whose fix is offered conditionally.
     """
 
     start: SchemaNode
@@ -119,7 +119,7 @@ class FieldMeaning:
     value: object
     note: str = ""
     is_certain: bool = False
-    is_slip: bool = False
+    is_typo: bool = False
     overwrites: bool = False
     is_guess: bool = False
     note_has_replacement: bool = False
@@ -135,15 +135,19 @@ class FieldMeaning:
     def fits(self) -> bool:
         """Return whether the meant field can take the value, at least after a correction."""
         if not self.route:
-            return True
+            return True  # only advice, so there is no field to reject the value
         item = self.slot.list_item
+        # A mapping is written in place of a list, as in `calls: {to: db}`.
         if isinstance(self.value, dict) and item and needed_keys(item):
             return _names_its_target(item, self.value)
         return is_traversable(self.slot, self.value) or guess(self.slot, self.value) is not None
 
 
 def _names_its_target(item: SchemaNode, mapping: dict[str, object]) -> bool:
-    """Return whether a mapping has the required key of a list item such as a call, or holds such items by name."""
+    """Return whether a mapping that stands in place of a list, such as `calls`, says what its items refer to.
+
+    It does with names as keys (`{db: {timeout: 1s}}`), or with a key that means the item's required one (`{to: db}`).
+    """
     if all(isinstance(value, dict) for value in mapping.values()):
         return True
     meanings = (local_meaning(KeyInContext(item, key, value)) for key, value in mapping.items())
@@ -158,7 +162,9 @@ def is_traversable(slot: SchemaNode, value: object) -> bool:
     if not isinstance(value, list):
         return False
     if slot.list_item:
-        required_length = slot.plan[2] if slot.plan[0] == "list" else 0
+        required_length = 0
+        if slot.plan[0] == "list":
+            _kind, _item_plan, required_length, _max_length = slot.plan
         return not required_length or len(value) == required_length
     takes_mapping = bool(slot.fields or slot.named_item)
     return takes_mapping and any(isinstance(item, dict) for item in value)
@@ -185,8 +191,9 @@ def meaning_of_key(entry: KeyInContext) -> FieldMeaning | None:
 
 def _is_taken(meaning: FieldMeaning, entry: KeyInContext) -> bool:
     """Return whether the intended field is a reference that the mapping already sets."""
-    is_stated = meaning.start is entry.holder and len(meaning.route) == 1 and meaning.route[0] in entry.stated
-    return is_stated and meaning.slot.is_reference
+    is_in_same_mapping = meaning.start is entry.holder and len(meaning.route) == 1
+    sibling_keys = entry.stated
+    return is_in_same_mapping and meaning.route[0] in sibling_keys and meaning.slot.is_reference
 
 
 def local_meaning(entry: KeyInContext) -> FieldMeaning | None:
@@ -198,8 +205,10 @@ def local_meaning(entry: KeyInContext) -> FieldMeaning | None:
 def named_meaning(entry: KeyInContext) -> FieldMeaning | None:
     """Return the key's local meaning, or None if it only matches as a misspelling."""
     meaning = local_meaning(entry)
-    is_misspelt = meaning is not None and meaning.is_slip and letters(str(meaning.route[0])) != letters(entry.key)
-    return None if is_misspelt else meaning
+    if meaning is None or not meaning.is_typo:
+        return meaning
+    differs_only_in_case_or_separators = letters(str(meaning.route[0])) == letters(entry.key)
+    return meaning if differs_only_in_case_or_separators else None
 
 
 def similar_fields(holder: SchemaNode, key: str) -> list[str]:
@@ -216,6 +225,7 @@ def similar_fields(holder: SchemaNode, key: str) -> list[str]:
 def meaning_of_value(entry: KeyInContext) -> FieldMeaning | None:
     """Look up an invalid value, such as `failover: automatic`, in the synonym table."""
     meaning = next((meaning for meaning in _synonym_meanings(entry) if meaning.fits), None)
+    # A row that gives back the same key and value corrects nothing.
     is_unchanged = meaning is not None and meaning.route == (entry.key,) and meaning.value is entry.value
     return None if is_unchanged else meaning
 
@@ -225,6 +235,7 @@ def note_on_several(slot: SchemaNode, value: object) -> str:
     if slot.holder is None or not _are_several_mappings(value):
         return ""
     meaning = meaning_of_value(KeyInContext(slot.holder, slot.kind, value))
+    # A synonym without a target field consists only of advice.
     return meaning.note if meaning is not None and not meaning.route else ""
 
 
@@ -236,6 +247,7 @@ def meant_item(slot: SchemaNode, value: object) -> object:
     """Return the valid choice that a list item is a synonym of, such as `conflict` for `aborted`, or None."""
     if not slot.is_item or not slot.choices or slot.holder is None:
         return None
+    # The synonym table has rows for the whole list field, so its answer is a list too.
     meaning = meaning_of_value(KeyInContext(slot.holder, slot.kind, value))
     return meaning.value[0] if meaning and isinstance(meaning.value, list) else None
 
@@ -250,8 +262,10 @@ def section_of(service: object) -> str | None:
     for word in words:
         technology = _catalogue().technology(word.lower())
         kinds = technology.kinds if technology else (word.lower(),)
-        if "service" in kinds or ("calls" in service and kinds[0] != "job"):
+        if "service" in kinds:
             return None
+        if "calls" in service and kinds[0] != "job":
+            return None  # something that makes calls is taken for a service, whatever it runs
         if kinds[0] in _SECTIONS_BY_KIND:
             return _SECTIONS_BY_KIND[kinds[0]]
     return None
@@ -266,10 +280,10 @@ def _local_meanings(entry: KeyInContext) -> Iterator[FieldMeaning]:
         unit = _UNITS.get("_".join(words[split:]))
         if unit and type(entry.value) in (int, float):
             without_unit = replace(entry, key="_".join(words[:split]), value=f"{entry.value}{unit}")
-            yield from (replace(meaning, is_slip=False) for meaning in _local_meanings(without_unit))
+            yield from (replace(meaning, is_typo=False) for meaning in _local_meanings(without_unit))
     yield from _compound_key_meanings(entry, words)
     if field := _misspelt_field(entry):
-        yield FieldMeaning(entry.holder, (field,), entry.value, is_certain=True, is_slip=True)
+        yield FieldMeaning(entry.holder, (field,), entry.value, is_certain=True, is_typo=True)
 
 
 def _named_fields(entry: KeyInContext) -> Iterator[FieldMeaning]:
@@ -277,7 +291,7 @@ def _named_fields(entry: KeyInContext) -> Iterator[FieldMeaning]:
     yield from _synonym_meanings(entry)
     for field in entry.holder.fields:
         if letters(field) == letters(entry.key):
-            yield FieldMeaning(entry.holder, (field,), entry.value, is_certain=True, is_slip=True)
+            yield FieldMeaning(entry.holder, (field,), entry.value, is_certain=True, is_typo=True)
 
 
 def _misspelt_field(entry: KeyInContext) -> str | None:
@@ -289,11 +303,12 @@ def _misspelt_field(entry: KeyInContext) -> str | None:
 
 
 def _compound_key_meanings(entry: KeyInContext, words: list[str]) -> Iterator[FieldMeaning]:
-    """Yield `pool.size` for `pool_size`, and `replicas.max` for `max_replicas`."""
+    """Yield `pool.size` for `pool_size`, `replicas.max` for `max_replicas`, and `backup` for `backup_enabled`."""
     for split in range(1, len(words)):
         first = "_".join(words[:split])
         last = "_".join(words[split:])
         for outer_key, inner_key in ((first, last), (last, first)):
+            # Probe with an empty mapping, and keep only the fields that take it unchanged and have subfields.
             for outer in _named_fields(replace(entry, key=outer_key, value={})):
                 if not outer.route or outer.value != {} or not outer.slot.fields:
                     continue
@@ -305,45 +320,65 @@ def _compound_key_meanings(entry: KeyInContext, words: list[str]) -> Iterator[Fi
 
 
 def _join_meanings(outer: FieldMeaning, inner: FieldMeaning) -> FieldMeaning:
-    """Return the inner meaning with a route that starts where the outer meaning starts."""
+    """Combine the two halves of a compound key: `pool` (outer) and `size` (inner) give `pool.size`."""
     if inner.start is not outer.slot:
-        return inner
+        return inner  # it points to a field outside the outer one
+    # A meaning without a route is only advice, and stays so.
     route = (*outer.route, *inner.route) if inner.route else ()
     is_certain = inner.is_certain and outer.is_certain
-    return replace(inner, start=outer.start, route=route, is_certain=is_certain, is_slip=False)
+    return replace(inner, start=outer.start, route=route, is_certain=is_certain, is_typo=False)
 
 
 def _meanings_elsewhere(entry: KeyInContext) -> Iterator[FieldMeaning]:
-    """Yield the fields of a mapping below or above, of a related element, and the settings of the technology."""
+    """Yield the fields that a misplaced key may belong to, the nearest first."""
     holder = entry.holder
     if entry.key not in _VAGUE_KEYS:
-        for key, field in holder.fields.items():
-            if entry.key in field.fields and not needed_keys(field) and key != "defaults":
-                yield _with_description(FieldMeaning(holder, (key, entry.key), entry.value))
-        if holder.holder and holder.holder is not MANIFEST and not holder.is_item:
-            yield from _guesses_at(holder.holder, entry)
-    # A word that the table has for this kind of element is about the element itself, whatever its value.
-    is_own_word = any(holder.kind in row.kinds for row in synonyms().get(letters(entry.key), ()))
-    is_section = entry.key in MANIFEST.fields and isinstance(entry.value, dict) and not is_own_word
-    if is_section and holder.is_item and len(holder.route) == 2:
-        yield FieldMeaning(MANIFEST, (entry.key,), entry.value)
-    related_routes = () if is_own_word else _RELATED_ELEMENTS.get(holder.kind, ())
-    for route in related_routes:
-        if holder.kind == "services" and route == "services.consumes" and not entry.is_of_consumer:
-            continue
-        meanings = _guesses_at(element(route), entry)
-        yield from (meaning for meaning in meanings if meaning.route[0] not in _EDGE_ONLY_FIELDS)
+        yield from _meanings_one_level_away(entry)
+
+    # A key that has a synonym on this kind of element is about the element itself, whatever its value.
+    has_synonym_here = any(holder.kind in row.kinds for row in synonyms().get(letters(entry.key), ()))
+    if not has_synonym_here:
+        is_section = entry.key in MANIFEST.fields and isinstance(entry.value, dict)
+        if is_section and holder.is_item and len(holder.route) == 2:  # a section nested in, say, `services.*`
+            yield FieldMeaning(MANIFEST, (entry.key,), entry.value)
+        yield from _meanings_on_related_elements(entry)
+
     if "settings" in holder.fields and _is_setting(entry):
-        yield FieldMeaning(
-            holder, ("settings", entry.key), entry.value, f"This setting is specific to {entry.technology}."
-        )
+        note = f"This setting is specific to {entry.technology}."
+        yield FieldMeaning(holder, ("settings", entry.key), entry.value, note)
+
+
+def _meanings_one_level_away(entry: KeyInContext) -> Iterator[FieldMeaning]:
+    """Yield the fields that the key would set in a child mapping without required keys, then in the parent."""
+    mapping = entry.holder
+    for key, child in mapping.fields.items():
+        if entry.key in child.fields and not needed_keys(child) and key != "defaults":
+            yield _with_description(FieldMeaning(mapping, (key, entry.key), entry.value))
+    parent = mapping.holder
+    if parent and parent is not MANIFEST and not mapping.is_item:
+        yield from _guesses_at(parent, entry)
+
+
+def _meanings_on_related_elements(entry: KeyInContext) -> Iterator[FieldMeaning]:
+    """Yield the fields that the key would set on a related element, such as the calls of a service."""
+    kind = entry.holder.kind
+    for route in _RELATED_ELEMENTS.get(kind, ()):
+        if kind == "services" and route == "services.consumes" and not entry.is_of_consumer:
+            continue
+        for meaning in _guesses_at(element(route), entry):
+            if meaning.route[0] not in _EDGE_ONLY_FIELDS:
+                yield meaning
 
 
 def _guesses_at(holder: SchemaNode, entry: KeyInContext) -> Iterator[FieldMeaning]:
     """Yield the fields that the key would mean in another mapping, if they are valid without further keys."""
     for meaning in _local_meanings(replace(entry, holder=holder)):
-        outer = meaning.start.below(meaning.route[:-1]) if len(meaning.route) > 1 else None
-        if meaning.route and (outer is None or set(needed_keys(outer)) <= {meaning.route[-1]}):
+        if not meaning.route:
+            continue
+        parent_route = meaning.route[:-1]
+        parent = meaning.start.below(parent_route) if parent_route else None
+        needs_other_keys = parent is not None and bool(set(needed_keys(parent)) - {meaning.route[-1]})
+        if not needs_other_keys:
             yield _as_guess(meaning)
 
 
@@ -359,16 +394,20 @@ def _meanings_by_known_word(entry: KeyInContext) -> Iterator[FieldMeaning]:
         for choice in (field.main_field or field).choices
         if letters(choice) == letters(word) and choice not in _VAGUE_CHOICES
     ]
+    # The word must be a choice of exactly one field, which isn't set yet.
     if len(matches) == 1 and matches[0].route[0] not in entry.stated:
         yield _as_guess(matches[0])
+    # It may also name a technology for this kind of component, such as `redis` under `caches`.
     technology = _catalogue().technology(word.lower()) if "technology" in entry.holder.fields else None
     if technology and entry.technology is None and entry.holder.kind.removesuffix("s") in technology.kinds:
         yield _as_guess(FieldMeaning(entry.holder, ("technology",), word.lower()))
 
 
 def _as_guess(meaning: FieldMeaning) -> FieldMeaning:
+    """Return the meaning marked as an uncertain guess."""
+    # The message for a guess already includes the field's summary.
     note = "" if meaning.note == meaning.slot.summary else meaning.note
-    return replace(meaning, note=note, is_certain=False, is_slip=False, is_guess=True)
+    return replace(meaning, note=note, is_certain=False, is_typo=False, is_guess=True)
 
 
 def _with_description(meaning: FieldMeaning) -> FieldMeaning:
@@ -397,8 +436,11 @@ def _synonym_meanings(entry: KeyInContext) -> Iterator[FieldMeaning]:
         yield _as_plan(entry)
     for row in synonyms().get(letters(entry.key), ()):
         if entry.holder.kind in row.kinds and _row_applies(row, entry):
-            is_plan = row.route == _ANY_PLAN and _plans_of(entry).names
-            yield from [_as_plan(entry)] if is_plan else meanings_of_row(row, entry)
+            # The table has one generic key for pricing plans, but a technology with known plans has its own.
+            if row.route == _ANY_PLAN and _plans_of(entry).names:
+                yield _as_plan(entry)
+            else:
+                yield from meanings_of_row(row, entry)
 
 
 def _plans_of(entry: KeyInContext) -> Plans:
@@ -451,19 +493,24 @@ def _row_applies(row: Synonym, entry: KeyInContext) -> bool:
 
 def meanings_of_row(row: Synonym, entry: KeyInContext) -> Iterator[FieldMeaning]:
     """Yield the meaning that a row of the synonym table gives the entry, if the mapping has the row's field."""
-    if not row.route:
+    if not row.route:  # the row has only advice
         yield FieldMeaning(entry.holder, (), entry.value, row.note, note_has_replacement=row.note_has_replacement)
         return
+    # The row's field is in the entry's own mapping, in its parent (`..`), or on another element (`services.calls`).
     start: SchemaNode | None = entry.holder
     if row.start == "..":
         start = entry.holder.holder
     elif row.start:
         start = element(row.start)
     value = _fill_template(row.value, entry)
-    if start is not None and start.below(row.route) is not None and value is not None:
-        meaning = FieldMeaning(start, row.route, value, row.note, row.is_certain, overwrites="$technology" in row.value)
-        is_plain = row.is_certain or row.route[-1] in (entry.key, "technology") or not start.route
-        yield meaning if is_plain else _with_description(meaning)
+    if start is None or start.below(row.route) is None or value is None:
+        return
+
+    extends_technology = "$technology" in row.value  # as when `version: 16` gives `technology: postgresql@16`
+    meaning = FieldMeaning(start, row.route, value, row.note, row.is_certain, overwrites=extends_technology)
+    is_top_level = not start.route
+    is_self_explanatory = row.is_certain or row.route[-1] in (entry.key, "technology") or is_top_level
+    yield meaning if is_self_explanatory else _with_description(meaning)
 
 
 def _fill_template(template: str, entry: KeyInContext) -> object:

@@ -73,7 +73,8 @@ def unknown_key(holder: Path, key: str) -> str:
 def unknown_step(holder: Path, key: str) -> str:
     """Return the message about an unknown key in a route, with the field that it probably means."""
     slot = MANIFEST.below(holder)
-    meaning = meaning_of_key(KeyInContext(slot, key, 1)) if slot else None
+    # The lookup needs a value and a route has none, so 1 serves as a dummy.
+    meaning = meaning_of_key(KeyInContext(slot, key, value=1)) if slot else None
     if meaning is None or not meaning.route or meaning.start is not slot:
         return unknown_key(holder, key)
     return f"{unknown_key(holder, key)}; did you mean `{'.'.join(map(str, meaning.route))}`?"
@@ -84,6 +85,7 @@ def no_such_field(holder: SchemaNode, key: str) -> str:
     name = key if ELEMENT_NAME.fullmatch(key) and not holds_credentials(key) else "NAME"
     fields = [holder.fields[field] for field in similar_fields(holder, key)]
     similar = [f"You may mean something like {_valid_lines(field)}. {field.summary}".strip() for field in fields]
+    # Suggestions add nothing if the hint lists the mapping's fields anyway.
     is_helpful = 0 < len(similar) <= _MAX_SIMILAR_FIELDS and not _listed_fields(holder)
     suggestions = " ".join(similar) if is_helpful else ""
     fallback = f"If no field fits, remove the key or rename it to `x-{name}` to keep it as a custom field."
@@ -103,7 +105,8 @@ def _where_fields_are(holder: SchemaNode) -> str:
 
 def _listed_fields(holder: SchemaNode) -> list[SchemaNode]:
     """Return the fields of a small mapping that fit in a message; an empty list for a large mapping."""
-    fields = [field for name, field in holder.fields.items() if name not in Control.model_fields]
+    generic_fields = Control.model_fields  # inherited from the base model
+    fields = [field for name, field in holder.fields.items() if name not in generic_fields]
     if len(fields) > _MAX_LISTED_FIELDS:
         return []
     return [field for field in fields if not field.named_item and not _has_unnamed_mappings(field)]
@@ -124,15 +127,19 @@ def _valid_lines(field: SchemaNode) -> str:
     item = field.list_item or field
     if field.list_item and "name" in item.fields:
         return f"`{_line((key,), [{'name': 'NAME'}])}`"
-    main = item.main_field or item
-    if main.note(Text) and not main.choices and not main.dimensions:
-        return f"`{_line((key,), ['NAME'] if field.list_item else 'NAME')}`"
-    if len(main.choices) < 2 or main.takes_single_value:
+    scalar = item.main_field or item  # a mapping is shown in its short form
+    is_free_text = scalar.note(Text) and not scalar.choices and not scalar.dimensions
+    if is_free_text:
+        placeholder = ["NAME"] if field.list_item else "NAME"
+        return f"`{_line((key,), placeholder)}`"
+
+    is_enumeration = len(scalar.choices) >= 2 and not scalar.takes_single_value
+    if not is_enumeration:
         return f"`{_line((key,), example(field))}`"
-    first, *others = main.choices
-    return listed(
-        [f"`{_line((key,), [first] if field.list_item else first)}`", *(f"`{word}`" for word in others)], "or"
-    )
+
+    first, *others = scalar.choices
+    first_line = _line((key,), [first] if field.list_item else first)
+    return listed([f"`{text}`" for text in (first_line, *others)], "or")
 
 
 def condition(meaning: FieldMeaning) -> str:
@@ -146,7 +153,8 @@ def condition(meaning: FieldMeaning) -> str:
 
 def nearest_field(meaning: FieldMeaning) -> str:
     """Return the Fix of a key whose nearest field cannot take its value."""
-    line = f"`{_line(meaning.route, example(meaning.slot))}`" if meaning.route[1:] else _valid_lines(meaning.slot)
+    is_nested = len(meaning.route) > 1
+    line = f"`{_line(meaning.route, example(meaning.slot))}`" if is_nested else _valid_lines(meaning.slot)
     field = f"You may mean `{'.'.join(map(str, meaning.route))}`. {meaning.slot.summary}".strip()
     return f"{field} If so, write your own value, such as {line}. Otherwise remove it."
 
@@ -227,27 +235,32 @@ def wrong_value(slot: SchemaNode, value: object, written: Path, meant: Path) -> 
 def _parse_error(slot: SchemaNode, value: object) -> ValueError | None:
     """Return the error from parsing a quantity or date, or None if the value isn't meant as one."""
     starts_with_digit = str(value).lstrip("-")[:1].isdigit()
-    if isinstance(value, bool | dict | list) or ((slot.choices or slot.main_field) and not starts_with_digit):
+    if isinstance(value, bool | dict | list):
+        return None
+    has_other_forms = slot.choices or slot.main_field
+    if has_other_forms and not starts_with_digit:
         return None
     try:
         reader((slot.main_field or slot).plan)(value)
     except (Deviation, KeyError, WrongFormError):
-        return None
+        return None  # another kind of value altogether, not a malformed quantity
     except ValueError as error:
         return error
     return None
 
 
 def _invalid_value_in_words(slot: SchemaNode, value: object) -> str:
-    is_word = len((slot.main_field or slot).choices) > 1 and isinstance(value, str) and value.strip()
+    """Describe an invalid value for a message: a list by its length, and a wrong choice as the word itself."""
+    is_wrong_choice = len((slot.main_field or slot).choices) > 1 and isinstance(value, str) and value.strip()
     if isinstance(value, list) and slot.list_item:
         return f"a list of {len(value)}"
-    return f"`{wording.shortened(value)}`" if is_word else plain(value)
+    return f"`{wording.shortened(value)}`" if is_wrong_choice else plain(value)
 
 
 def _alternatives(slot: SchemaNode) -> list[str]:
     """Return the kinds of values that a place takes, in words."""
     kinds = _alternatives(slot.main_field) if slot.main_field else []
+    # A short form with an offset takes only whole numbers: `retries: 2` means 3 attempts.
     if slot.model and slot.model.SHORT and slot.model.SHORT.added:
         kinds = ["a count"]
     kinds += [units.noun(dimension) for dimension in slot.dimensions[:1]]
@@ -261,7 +274,9 @@ def _alternatives(slot: SchemaNode) -> list[str]:
         kinds.append("a string, a number, true or false")
     kinds += [f"`{choice}`" for choice in slot.choices]
     if slot.list_item:
-        required_length = slot.plan[2] if slot.plan[0] == "list" else 0
+        required_length = 0
+        if slot.plan[0] == "list":
+            _kind, _item_plan, required_length, _max_length = slot.plan
         kinds.append(f"a list of {required_length}" if required_length else "a list")
     if slot.named_item:
         kinds.append("a mapping of names")

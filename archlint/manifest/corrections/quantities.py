@@ -69,8 +69,9 @@ def readings(text: str, dimension: Dimension) -> Iterator[object]:
 
 def exact_duration(text: str) -> str | None:
     """Return a duration of Go or of ISO 8601 in one unit; None for other text, and for `5M`, which may be months."""
-    is_exact = text.startswith("PT") or (text.islower() and len(_COMPOUND.findall(text)) > 1)
-    return _compound_duration(text) if is_exact else None
+    is_iso_8601 = text.startswith("PT")
+    is_go_compound = text.islower() and len(_COMPOUND.findall(text)) > 1  # such as `1m30s`
+    return _compound_duration(text) if is_iso_8601 or is_go_compound else None
 
 
 def _compound_duration(text: str) -> str | None:
@@ -79,9 +80,9 @@ def _compound_duration(text: str) -> str | None:
     parts = _COMPOUND.findall(letters)
     if not parts or "".join(number + unit for number, unit in parts) != letters:
         return None
-    smallest = parts[-1][1]
+    _, smallest_unit = parts[-1]
     seconds = sum(float(number) * DURATIONS[unit] for number, unit in parts)
-    return decimal(seconds / DURATIONS[smallest]) + smallest if seconds < 1e9 * DAY else None
+    return decimal(seconds / DURATIONS[smallest_unit]) + smallest_unit if seconds < 1e9 * DAY else None
 
 
 def _readings_of_quantity(number: str, unit: str, dimension: Dimension) -> Iterator[object]:
@@ -100,7 +101,10 @@ def _readings_of_quantity(number: str, unit: str, dimension: Dimension) -> Itera
     grammar = GRAMMARS[dimension]
     # `2GB/node` is a size, but `2GB/day` is not.
     per = _PER.fullmatch(unit)
-    spellings = [unit] if per and _period_suffix(per[2]) else [unit, unit.partition(" ")[0], unit.partition("/")[0]]
+    is_per_period = per and _period_suffix(per[2])
+    spellings = [unit]
+    if not is_per_period:
+        spellings += [unit.partition(" ")[0], unit.partition("/")[0]]
     for spelling in spellings:
         yield f"{number}{grammar.separator}{meant_unit(spelling, grammar) or spelling}"
 
@@ -108,10 +112,13 @@ def _readings_of_quantity(number: str, unit: str, dimension: Dimension) -> Itera
 def _readings_of_count(number: str, unit: str) -> Iterator[object]:
     """Yield the count or amount that a number with a suffix means, such as 3 for `3 nodes`."""
     first_word = unit.partition(" ")[0]
+    # In a count, `B` stands for billion.
     scale = {"K": "k", "B": "G"}.get(unit) or ALIASES.get(first_word.lower())
     if scale in ("k", "M", "G"):
         yield number + scale
-    elif not unit or (unit.replace(" ", "").isalpha() and not _is_unit(first_word) and not _PER.fullmatch(unit)):
+        return
+    is_counted_noun = unit.replace(" ", "").isalpha() and not _is_unit(first_word) and not _PER.fullmatch(unit)
+    if not unit or is_counted_noun:
         yield int(number) if number.isdigit() else float(number)
 
 
@@ -139,7 +146,8 @@ def _per_period(number: str, unit: str, dimension: Dimension) -> str | None:
     if period is None:
         return None
     if dimension == "throughput":
-        return number + (meant_unit(scale + noun, GRAMMARS["bytes"]) or "?") + period
+        size_unit = meant_unit(scale + noun, GRAMMARS["bytes"]) or "?"  # an unknown unit fails validation later
+        return number + size_unit + period
     if dimension == "rate" and noun and (noun.isupper() or meant_unit(noun, GRAMMARS["bytes"])):
         return None  # bytes and provider units such as RU aren't requests
     return number + scale + {"money": " USD", "growth": "%"}.get(dimension, "") + period

@@ -100,7 +100,7 @@ class SchemaNode:
 
     @cached_property
     def takes_single_value(self) -> bool:
-        """Return whether the node takes a number, a flag or free text, other than as a short form."""
+        """Return whether an alternative of the node's type is an open scalar: no mapping, list or fixed choice."""
         return any(not (arm.model or arm.items or arm.choices) for arm in self.arms)
 
     @cached_property
@@ -124,7 +124,9 @@ class SchemaNode:
 
     @property
     def is_reference(self) -> bool:
-        return any(get_args(Reference)[1] in arm.metadata for arm in self.arms)
+        """Return whether the value names another component or a topic."""
+        reference_marker = get_args(Reference)[1]  # `Reference` is `Annotated[type, marker]`
+        return any(reference_marker in arm.metadata for arm in self.arms)
 
     @property
     def is_flag(self) -> bool:
@@ -140,6 +142,7 @@ class SchemaNode:
         return next((note for arm in self.arms for note in arm.metadata if isinstance(note, kind)), None)
 
     def accepts(self, value: object) -> bool:
+        """Return whether the value, or the mapping that it is short for, is valid here. Always False for the root."""
         return self.parent is not None and can_read(self.plan, long_form(self.plan, value))
 
     def below(self, path: Path) -> SchemaNode | None:

@@ -49,6 +49,7 @@ class CorrectedTree:
         """Return whether the text has a mapping at this corrected path. A short form is not a mapping."""
         spans = self.document.spans
         node = spans.node(self.written_path(meant))
+        # Short forms are already expanded in the data, so check the YAML node too, if there is one.
         return isinstance(self.written_value(meant), dict) and (node is None or node in spans.nodes.mappings)
 
     def put(self, path: Path, value: object) -> None:
@@ -58,25 +59,26 @@ class CorrectedTree:
 
     def _expand_short_forms(self, path: Path) -> bool:
         """Expand each scalar above `path` to a mapping. Return False if that discards a value, such as `none`."""
-        is_kept = True
+        discarded_nothing = True
         for length in range(1, len(path)):
-            outer = self.at(path[:length])
+            ancestor = self.at(path[:length])
             slot = MANIFEST.below(path[:length])
-            takes_step = isinstance(outer, list if isinstance(path[length], int) else dict)
-            if outer is not ABSENT and not takes_step and slot is not None:
-                mapping = _as_mapping(slot, outer)
-                is_kept = is_kept and mapping is not None
+            can_hold_next_step = isinstance(ancestor, list if isinstance(path[length], int) else dict)
+            if ancestor is not ABSENT and not can_hold_next_step and slot is not None:
+                mapping = _as_mapping(slot, ancestor)
+                discarded_nothing = discarded_nothing and mapping is not None
                 self._tree.put(path[:length], mapping or {})
-        return is_kept
+        return discarded_nothing
 
     def add(self, slot: SchemaNode, path: Path, value: object) -> bool:
         """Merge a value into the value at `path`, and return whether it agrees with what was there."""
-        is_kept = self._expand_short_forms(path)
+        # Making room for the value may discard a scalar above it, such as `none`. That is a conflict too.
+        parents_are_intact = self._expand_short_forms(path)
         joined, agrees = _merge_values(slot, self.at(path), value)
         self._tree.put(path, joined)
-        if not (is_kept and agrees):
+        if not (parents_are_intact and agrees):
             self.doubts.add(path)
-        return is_kept and agrees
+        return parents_are_intact and agrees
 
     def is_in_doubt(self, path: Path) -> bool:
         """Return whether the value at `path`, or a part of it, is in doubt or is only an example."""
@@ -101,12 +103,15 @@ def _merge_values(slot: SchemaNode, old: object, new: object) -> tuple[object, b
     """Return both values merged, and whether they agree. Where they conflict, the old value stays."""
     if old is ABSENT or old == new:
         return new, True
-    has_fields = isinstance(old, dict) or isinstance(new, dict)
-    if slot.list_item and not has_fields and "none" not in (old, new):
-        return [*_as_list(old), *(item for item in _as_list(new) if item not in _as_list(old))], True
+    either_is_mapping = isinstance(old, dict) or isinstance(new, dict)
+    if slot.list_item and not either_is_mapping and "none" not in (old, new):
+        old_items = _as_list(old)
+        added_items = [item for item in _as_list(new) if item not in old_items]
+        return old_items + added_items, True
+    # A scalar can merge with a mapping if it is the short form of one.
     old_fields = _as_mapping(slot, old)
     new_fields = _as_mapping(slot, new)
-    if not has_fields or old_fields is None or new_fields is None:
+    if not either_is_mapping or old_fields is None or new_fields is None:
         return old, False
     joined = dict(old_fields)
     agrees = True

@@ -97,6 +97,7 @@ def _guesses_from_list(slot: SchemaNode, items: list[object]) -> Iterator[ValueG
 
 
 def _guesses_from_scalar(slot: SchemaNode, value: object) -> Iterator[ValueGuess]:
+    """Yield what an invalid scalar may mean, the most likely first. The caller discards invalid guesses."""
     word = str(value).strip().lower()
     if slot.is_flag and word in (*_YES, *_NO, "none"):
         yield ValueGuess(word in _YES, is_certain=word != "none")
@@ -107,24 +108,30 @@ def _guesses_from_scalar(slot: SchemaNode, value: object) -> Iterator[ValueGuess
         yield ValueGuess("none", is_certain=word in (*_NO, "none") and "none" in slot.choices)
         return
     if word in _YES:
-        return
+        return  # `yes` or `on` doesn't say which value is meant
+
     yield from _guess_choice(slot, str(value))
     yield from _guess_quantity(slot, value)
     yield from _guess_text(slot, value)
+    # Try it as a mapping's short form (`pool: 5`), then spelt out (`pool: {size: 5}`).
     if slot.main_field and (main := guess(slot.main_field, value)):
         yield main
         yield ValueGuess({slot.main_field.route[-1]: main.value})
     yield from _guess_field(slot, value)
-    if not isinstance(value, str):
-        return
-    if slot.list_item:
-        items: list[object] = [part.strip() for part in value.split(",")]
+    if isinstance(value, str):
+        yield from _guesses_from_comma_separated(slot, value)
+
+
+def _guesses_from_comma_separated(slot: SchemaNode, text: str) -> Iterator[ValueGuess]:
+    """Yield a text such as `a, b` as a list or a mapping of names, if the field takes one."""
+    if item := slot.list_item:
+        items: list[object] = [part.strip() for part in text.split(",")]
         # References and choices are validated once they're in a list, but other text may mean something else.
-        is_checked = bool(slot.list_item.choices) or (slot.list_item.main_field or slot.list_item).is_reference
+        is_checked = bool(item.choices) or (item.main_field or item).is_reference
         for listed in _guesses_from_list(slot, items):
             yield replace(listed, is_certain=listed.is_certain and is_checked)
     elif slot.named_item:
-        yield from _guesses_from_list(slot, [*value.split(",")])
+        yield from _guesses_from_list(slot, [*text.split(",")])
 
 
 def _guess_choice(slot: SchemaNode, text: str) -> Iterator[ValueGuess]:
@@ -168,6 +175,7 @@ def _guess_unit(slot: SchemaNode, number: float, dimension: Dimension) -> Iterat
     if valid:
         yield ValueGuess(valid[0], other=valid[1] if len(valid) > 1 else None)
     elif dimension in ("count", "amount"):
+        # A count has no unit to add, so round it up to a whole number.
         yield ValueGuess(math.ceil(number))
 
 
@@ -191,18 +199,21 @@ def _guess_text(slot: SchemaNode, value: object) -> Iterator[ValueGuess]:
     if slot.note(Text) is None:
         return
     if not isinstance(value, str):
+        # Quoting a number makes it text, but hardly the name of a component or technology.
         if not slot.is_reference and slot.kind != "technology":
             yield ValueGuess(str(value))
     elif slot.kind == "technology":
         technology = _as_technology(value)
         yield ValueGuess(technology, is_certain=technology == value.lower())
     elif "://" not in value:
+        # Respell each part of a name or of `broker/topic`. A URL is neither.
         yield ValueGuess("/".join(as_name(part) for part in value.strip("/").split("/")))
 
 
 def _as_technology(text: str) -> str:
     """Return `Postgres 15` and `postgres:15` as `postgres@15`."""
-    name, _, version = re.sub(r"(?<![\s:])[\s:]+v?(?=[0-9][\w.-]*$)", "@", text.strip()).partition("@")
+    version_separator = r"(?<![\s:])[\s:]+v?(?=[0-9][\w.-]*$)"  # spaces or a colon, and any `v`, before a final number
+    name, _, version = re.sub(version_separator, "@", text.strip()).partition("@")
     slug = re.sub(r"[^a-z0-9+._-]+", "-", name.lower()).strip("-")
     return f"{slug}@{version}" if version else slug
 
@@ -211,17 +222,19 @@ def _guess_field(slot: SchemaNode, value: object) -> Iterator[ValueGuess]:
     """Yield the value as one field of the expected mapping: `db: postgresql` is `db: {technology: postgresql}`."""
     if slot.model is None:
         return
+    # A range such as `2-5` sets two fields.
     if {"min", "max"} <= slot.fields.keys() and (bounds := _BOUNDS.fullmatch(str(value))):
         yield ValueGuess({"min": int(bounds[1]), "max": int(bounds[2])}, is_certain=True)
-    declared_keys = [
-        key for key in slot.fields if key in slot.model.__annotations__ and slot.fields[key].note(Text) is None
-    ]
-    keys = (
-        ["technology"] if "technology" in slot.fields and isinstance(value, str) else needed_keys(slot) or declared_keys
-    )
-    for key in keys:
+    non_inherited = slot.model.__annotations__
+    non_text_keys = [key for key in slot.fields if key in non_inherited and slot.fields[key].note(Text) is None]
+    if "technology" in slot.fields and isinstance(value, str):
+        candidate_keys = ["technology"]
+    else:
+        candidate_keys = needed_keys(slot) or non_text_keys
+
+    for key in candidate_keys:
         if slot.fields[key].accepts(value):
             yield ValueGuess({key: value})
-    for key in keys[:1]:
-        if inner := guess(slot.fields[key], value):
-            yield replace(inner, value={key: inner.value}, is_certain=False, other=None)
+    # As a last resort, correct the value so that it fits the first candidate.
+    if candidate_keys and (corrected := guess(slot.fields[candidate_keys[0]], value)):
+        yield ValueGuess({candidate_keys[0]: corrected.value})

@@ -65,12 +65,16 @@ def all_models() -> dict[str, type[Spec]]:
 
 
 def _short_forms_line(model: type[Spec]) -> str:
-    """Return the line of a model in SHORT_FORMS."""
+    """Return the source line for a model in the generated SHORT_FORMS table.
+
+    Its tuple has the field that may stand alone (`size` for `pool: 5`), the shorthand words, and the fields that
+    contain further short forms.
+    """
     infos = {info.alias or name: info for name, info in model.model_fields.items()}
     plans = {key: plan_of(info.annotation, tuple(info.metadata)) for key, info in infos.items()}
-    main = None if model.SHORT is None else (model.SHORT.key, plans[model.SHORT.key], model.SHORT.added)
-    inner = {key: plans[key] for key, info in infos.items() if _has_short_forms(info.annotation)}
-    return f"    {model.__name__!r}: {(main, model.SHORT_WORDS, inner)!r},\n"
+    main_field = None if model.SHORT is None else (model.SHORT.key, plans[model.SHORT.key], model.SHORT.added)
+    nested_fields = {key: plans[key] for key, info in infos.items() if _has_short_forms(info.annotation)}
+    return f"    {model.__name__!r}: {(main_field, model.SHORT_WORDS, nested_fields)!r},\n"
 
 
 def _has_short_forms(annotation: Any) -> bool:
@@ -161,7 +165,11 @@ def _union_plan(annotation: Any, arguments: tuple[Any, ...], metadata: tuple[Any
 
 
 def _by_kind_plan(alternatives: tuple[Any, ...]) -> Plan:
-    """Return the plan of a union that chooses its alternative by the kind of the value."""
+    """Return the plan of a union that chooses its alternative by the kind of the value.
+
+    Each alternative is tagged with the YAML kind that it reads, such as "@list". All literals merge into one "@word"
+    alternative, without other spellings.
+    """
     words = tuple(word for arm in alternatives if get_origin(arm) is Literal for word in get_args(arm))
     arms = [(fields.tag_of(arm), plan_of(arm)) for arm in alternatives if get_origin(arm) is not Literal]
     if words:
@@ -206,7 +214,11 @@ def _reachable_models(roots: Iterable[Any]) -> list[type[Spec]]:
 
 
 def _model_lines(model: type[BaseModel]) -> Iterator[str]:
-    """Yield the lines of a model in MODELS. Raises TypeError if it has code that `specs` does not repeat."""
+    """Yield the source lines for a model in the generated MODELS table: its fields, required names and defaults.
+
+    Validators and properties can't be generated, so they are copied to `specs` by hand. Raises TypeError if WITH_CODE,
+    the list of such models, is out of date.
+    """
     if _has_code(model) != (model.__name__ in WITH_CODE):
         raise TypeError(f"{model.__name__} has code of its own: repeat it in specs.BASES, then name it here")
     yield f"    {model.__name__!r}: ((\n"

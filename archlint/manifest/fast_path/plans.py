@@ -29,6 +29,7 @@ def has_fields(plan: Plan) -> bool:
         case ("model", _):
             return True
         case ("named", _, item):
+            # Under free keys, models are named components, and anything else is a setting.
             return _alternative(item, "@mapping")[:1] != ("model",)
     return False
 
@@ -37,7 +38,9 @@ def _plan_below(plan: Plan, step: str | int) -> Plan:
     """Return the plan under one key or index, or () if nothing is allowed there."""
     tag = "@list" if isinstance(step, int) else "@mapping"
     match _alternative(plan, tag), step:
-        case (("list", item, *_), int()) | (("named", _, item), str()):
+        case ("list", item, *_), int():
+            return tuple(item)
+        case ("named", _, item), str():  # a mapping whose keys the user chooses
             return tuple(item)
         case ("model", name), str():
             fields, _, _ = MODELS[name]

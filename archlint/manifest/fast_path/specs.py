@@ -44,6 +44,7 @@ class Spec:
         raise AttributeError(f"a manifest is never changed: `{name}` of {type(self).__name__}")
 
     def __delattr__(self, name: str) -> None:
+        # A spec is immutable, so raise the same error as for an assignment.
         self.__setattr__(name, None)
 
     def __eq__(self, other: object) -> bool:
@@ -127,9 +128,14 @@ class _Fields(dict[str, tuple[str, Reader]]):
 
 def _has_free_text(plan: Plan) -> bool:
     """Return whether the plan accepts arbitrary text, or a list of it. Names and nested models don't count."""
-    if plan[0] == "by kind":
-        return any(_has_free_text(arm) for _, arm in plan[1])
-    return _has_free_text(plan[1]) if plan[0] == "list" else plan == _FREE_TEXT
+    kind = plan[0]
+    if kind == "by kind":  # a union
+        alternatives = plan[1]
+        return any(_has_free_text(alternative) for _tag, alternative in alternatives)
+    if kind == "list":
+        item_plan = plan[1]
+        return _has_free_text(item_plan)
+    return plan == _FREE_TEXT
 
 
 def _names_places(model: str, key: str) -> bool:
@@ -171,9 +177,9 @@ def _model_reader(name: str) -> Reader:
     plans, required, _ = MODELS[name]
     base = BASES.get(name, Spec)
     spec_class = _spec_class(name)
-    fields = _Fields(name, plans)
+    field_readers = _Fields(name, plans)
     new = object.__new__
-    complete = None if base is Spec else base._complete
+    validate_model = None if base is Spec else base._complete
 
     def read(value: Any) -> Any:
         if type(value) is not dict:
@@ -181,12 +187,12 @@ def _model_reader(name: str) -> Reader:
         spec = new(spec_class)
         values = spec.__dict__
         for key, stated in value.items():
-            attribute, read_field = fields[key]
+            attribute, read_field = field_readers[key]
             values[attribute] = read_field(stated)
         for attribute in required:
             values[attribute]  # raises KeyError if it's missing
-        if complete:
-            complete(spec)
+        if validate_model:
+            validate_model(spec)
         return spec
 
     return read
@@ -219,6 +225,7 @@ def _text_reader(pattern: str) -> Reader:
 
 
 def _read_non_blank_text(value: Any) -> Any:
+    # Python counts four ASCII separator characters as white space. Pydantic doesn't, and both must agree.
     if type(value) is str and value and (not value.isspace() or not _SEPARATORS.isdisjoint(value)):
         return value
     raise Deviation
@@ -227,6 +234,7 @@ def _read_non_blank_text(value: Any) -> Any:
 def _word_reader(words: tuple[Any, ...], spellings: tuple[tuple[Any, Any], ...]) -> Reader:
     """Return a function that accepts one of `words`, or another spelling of one, and returns the word."""
     # The type is part of the key, because `True == 1` in Python.
+    # A plain "none" is replaced by the equal `NONE` object, which guards against its use as a number.
     allowed = {(type(word), word): NONE if word == NONE else word for word in words}
     allowed.update({(type(spelling), spelling): word for spelling, word in spellings})
 
@@ -274,6 +282,7 @@ def _named_items_reader(key: Plan, item: Plan) -> Reader:
 def _union_reader(arms: tuple[tuple[str, Plan], ...], takes_text: bool) -> Reader:
     """Return a function that reads a union with the alternative that fits the kind of the value."""
     readers = {tag: reader(plan) for tag, plan in arms}
+    # The alternative for fixed choices, such as `none`, has the plan ("word", choices, spellings).
     words = next((plan[1] for tag, plan in arms if tag == "@word"), ())
     choose = chooser(frozenset(readers), frozenset(words), takes_text)
 

@@ -25,9 +25,10 @@ class ConflictError(Exception):
 
 
 def with_answer(written: Any, joined: Any, path: Path, value: Any, depth: int = 0) -> tuple[Any, Path]:
-    """Return a copy of the written tree with the value added, and its path there. Raises ConflictError.
+    """Return a copy of the manifest tree `written` with the value added, and its path there. Raises ConflictError.
 
-    `path` leads into `joined`, which also has what a live manifest's deployment files declare.
+    `path` leads into `joined`, the manifest merged with its deployment files. Each recursive call handles the step
+    `path[depth]`, and gets the subtree of `written` at that depth.
     """
     here = path[:depth]
     if depth == len(path):
@@ -40,13 +41,18 @@ def with_answer(written: Any, joined: Any, path: Path, value: Any, depth: int = 
         raise ConflictError(here, written)
     copy: Any = holder.copy()
     if isinstance(step, int):
+        # The index refers to the merged list. The manifest may have that item elsewhere, or not at all.
         step = index_of_item(copy, step, value_at(joined, (*here, step)))
     copy[step], below = with_answer(value_at(copy, (step,)), joined, path, value, depth + 1)
     return copy, (step, *below)
 
 
 def _new_mapping(path: Path, joined: Any) -> dict[str, Any]:
-    """Return the fields that a manifest must repeat to add to a mapping that only its deployment files have."""
+    """Return the initial fields for a mapping that an answer adds to the manifest.
+
+    If the deployment files (in `joined`) have that mapping, its required fields are copied, and for a list item also
+    the field that identifies it, such as `to`.
+    """
     drafted = value_at(joined, path)
     model = shapes.model_at(path)
     if model is None or not isinstance(drafted, dict):

@@ -112,6 +112,7 @@ class AnswerRecorder:
     def _commit(self, answers: Mapping[PastedLine, PastedAnswer], answered: Document) -> None:
         """Make `answered` the current manifest, or raise RejectionError and change nothing."""
         _reject_invalid(answered)
+        # A manifest that reads deployment files is merged with them, and they may override the answers.
         joined = self._join(answered) if self._join else None
         if joined and self._joined and answered.data != self.manifest.data:
             _reject_overruled(list(answers), self._joined, joined)
@@ -123,19 +124,25 @@ class AnswerRecorder:
 
 
 def _read_answer(line: PastedLine, manifest: Document, joined: Document) -> tuple[PastedAnswer, Document]:
-    """Return the line's answer, and the manifest with it in its tree. Raises RejectionError."""
+    """Return the line's answer, and the manifest with it in its tree. Raises RejectionError.
+
+    `joined` is the manifest merged with its deployment files, whose components an answer may name too.
+    """
     path = _path_of(line, joined.data or {})
     text = _unwrapped_value(line)
     value = _parsed_value(path, text, joined.data or {})
     answered, written_path = _added(path, value, manifest, joined)
     excerpt = _excerpt(answered, written_path)
-    if problems := validate(excerpt)[1]:
+    _, problems = validate(excerpt)
+    if problems:
+        # If only the spelling is wrong, as in `2 seconds`, add the corrected value instead.
         if all(problem.correction and problem.correction.is_certain for problem in problems):
             value = _respelt(value, written_path, excerpt)
             answered, written_path = _added(path, value, manifest, joined)
         _reject_invalid(_excerpt(answered, written_path))
-    if value_at(answered.data, written_path) != value_at(manifest.data, written_path):
-        _reject_shared(written_path, manifest)
+    changes_manifest = value_at(answered.data, written_path) != value_at(manifest.data, written_path)
+    if changes_manifest:
+        _reject_if_inside_anchor(written_path, manifest)
     return PastedAnswer(written_path, value, text), answered
 
 
@@ -209,7 +216,8 @@ def _path_of(line: PastedLine, data: dict[str, Any]) -> Path:
 def _unwrapped_value(line: PastedLine) -> str:
     """Return the answer's value as valid YAML. Raises RejectionError if its lines can be joined in several ways."""
     text = indented(line.value)
-    readings = valid_readings(line.route, line.value) if text != line.value else []
+    is_wrapped = text != line.value
+    readings = valid_readings(line.route, line.value) if is_wrapped else []
     if len(readings) > 1:
         raise RejectionError("it is wrapped, and the line break may or may not be a space", _JOIN_IT)
     if readings and valid_readings(line.route, line.value.splitlines()[0]):
@@ -229,6 +237,7 @@ def _parsed_value(path: Path, text: str, data: dict[str, Any]) -> Any:
 
 
 def _reject_placeholders(value: object, data: dict[str, Any]) -> None:
+    """Raise RejectionError if the value still has a report's placeholder, unless a component has that name."""
     for word in _words(value):
         if word in PLACEHOLDERS and not any(word in data.get(section, ()) for section in COMPONENTS):
             hint = f"Replace `{word}` with your own value, and run `archlint check --fix`."
@@ -260,7 +269,7 @@ def _needs_quotes(path: Path, manifest: Document) -> bool:
     return isinstance(value, float) and bool(plan) and can_read(plan, str(value)) and not can_read(plan, value)
 
 
-def _reject_shared(path: Path, manifest: Document) -> None:
+def _reject_if_inside_anchor(path: Path, manifest: Document) -> None:
     """Reject a path that leads into an anchor in use, because its aliases would get the answer too."""
     anchors = set(manifest.spans.nodes.targets.values())
     for length in range(1, len(path) + 1):
@@ -275,6 +284,7 @@ def _reject_overruled(lines: Sequence[PastedLine], before: Document, after: Docu
     """Reject answers that would have no effect once the manifest is merged with its deployment files."""
     assert before.layers is not None
     assert after.layers is not None
+    # A copy is a field that both the manifest and the deployment files set.
     known = {copy.written for copy in before.layers.copies}
     new_copies = [copy for copy in after.layers.copies if copy.written not in known]
     for copy in new_copies:
@@ -283,7 +293,10 @@ def _reject_overruled(lines: Sequence[PastedLine], before: Document, after: Docu
             raise RejectionError(reason, _REMOVE_ONE, copy.path)
     _reject_invalid(after)
     repeats_imported_value = len(lines) == 1 and bool(new_copies)
-    if not repeats_imported_value and any(
-        value_at(after.data, _path_of(line, after.data or {})) is ABSENT for line in lines
-    ):
-        raise RejectionError("several entries have this name", "Set the field by hand, and remove this line.")
+    if repeats_imported_value:
+        return
+    # If an answer's route finds no value after the merge, the value went to another list item of that name.
+    for line in lines:
+        path = _path_of(line, after.data or {})
+        if value_at(after.data, path) is ABSENT:
+            raise RejectionError("several entries have this name", "Set the field by hand, and remove this line.")

@@ -22,14 +22,18 @@ from archlint.records import replace
 def find_pasted(document: Document) -> list[PastedLine]:
     """Return the pasted answers of an invalid manifest, and any other lines among them. A valid one has none."""
     further_up, tail = scan(document.text)
-    if not any(part.route for part in further_up + tail) or _is_valid(document) or _is_badly_encoded(document):
+    has_answer = any(part.route for part in further_up + tail)
+    if not has_answer or _is_valid(document) or _is_badly_encoded(document):
         return []
+
+    # The block at the end may start with the manifest's last lines. What remains counts only if it has an answer.
     rest = _read_without(document, further_up)
-    tail = list(dropwhile(lambda part: not can_start_paste(part) or _is_own_line(part, rest), tail))
+    tail = list(dropwhile(lambda part: not can_start_paste(part) or _is_manifest_line(part, rest), tail))
     if not any(part.route for part in tail):
         tail = []
     parts = _pasted_further_up(further_up, tail, document) + tail
-    # The manifest may go on below the answers.
+
+    # If the manifest is valid with the unrecognised (stray) lines left in, they are part of it.
     without_strays = [part for part in parts if not part.is_stray]
     if without_strays != parts and _is_valid(_read_without(document, without_strays)):
         return without_strays
@@ -39,10 +43,13 @@ def find_pasted(document: Document) -> list[PastedLine]:
 def _pasted_further_up(candidates: list[PastedLine], tail: list[PastedLine], document: Document) -> list[PastedLine]:
     """Return the candidates that are pasted answers. They lie above the block at the end of the file (`tail`)."""
     if document.data is not None or not candidates:
-        return [part for part in candidates if not _is_own_line(part, document)]
-    # After another syntax error, only a clear answer counts.
+        return [part for part in candidates if not _is_manifest_line(part, document)]
     rest = _read_without(document, candidates + tail)
-    return [part for part in candidates if rest.data is not None or _leads_to_field(part, rest)]
+    parses_without_them = rest.data is not None
+    if parses_without_them:
+        return list(candidates)
+    # The file has another syntax error, so only a line that clearly names a field counts.
+    return [part for part in candidates if _leads_to_field(part, rest)]
 
 
 def _read_without(document: Document, parts: list[PastedLine]) -> Document:
@@ -55,7 +62,10 @@ def without_pasted(document: Document, parts: list[PastedLine]) -> Document:
 
 
 def notes_on_swallowed(document: Document) -> Iterator[Note]:
-    """Yield one note if YAML reads answers as part of a valid manifest's last value."""
+    """Yield a note if pasted answers, such as `services.web.replicas: 2`, were indented into the last value.
+
+    The manifest is then still valid, so nothing else would report them. One note covers all of them.
+    """
     _, tail = scan(document.text)
     if answers := [part for part in tail if _leads_to_field(part, document)]:
         message = (
@@ -75,10 +85,11 @@ def _is_badly_encoded(document: Document) -> bool:
     return document.data is None and "\ufffd" in document.text
 
 
-def _is_own_line(part: PastedLine, document: Document) -> bool:
+def _is_manifest_line(part: PastedLine, document: Document) -> bool:
     """Return whether a line that looks pasted is really part of the manifest."""
     # No-break and zero-width spaces in the indentation come from copied text.
-    if any(space in SPECIAL_SPACES for space in document.text[part.start - part.column : part.start][:2]):
+    indentation = document.text[part.start - part.column : part.start]
+    if any(space in SPECIAL_SPACES for space in indentation[:2]):
         return False
     if document.data is None:
         # The file doesn't parse, so try it only up to the end of this line.
@@ -87,15 +98,23 @@ def _is_own_line(part: PastedLine, document: Document) -> bool:
         # After an earlier syntax error, only a clear answer counts.
         is_broken_above = read(document.text[: part.start].encode(), document.name).data is None
         return is_broken_above and not _leads_to_field(part, document)
-    line = document.spans.lines.position(part.start)[0]
+    return _is_parsed_as_manifest_content(part, document)
+
+
+def _is_parsed_as_manifest_content(part: PastedLine, document: Document) -> bool:
+    """Return whether the place that the YAML parser gave a line shows that it belongs to the manifest."""
+    line, _ = document.spans.lines.position(part.start)
     path = document.spans.path_on(line)
-    if path is None:
+    if path is None:  # no entry starts here, so the line continues a value
         return not _continues_top_level_value(part, document)
-    if any(map(is_extension, path)):
+    if any(map(is_extension, path)):  # an `x-` block may contain anything
         return True
-    if not part.route:
-        return _is_own_entry(part, path, document)
-    return str(path[-1]).strip(SPACES) != part.route or _is_own_key(part, path, document)
+    looks_like_answer = bool(part.route)
+    if not looks_like_answer:
+        return _is_manifest_entry(part, path, document)
+    # YAML reads the whole route of a real answer, such as `services.web.replicas`, as one key.
+    is_route_read_as_key = str(path[-1]).strip(SPACES) == part.route
+    return not is_route_read_as_key or _is_manifest_key(part, path, document)
 
 
 def _continues_top_level_value(part: PastedLine, document: Document) -> bool:
@@ -109,30 +128,44 @@ def _continues_top_level_value(part: PastedLine, document: Document) -> bool:
     return False
 
 
-def _is_own_entry(part: PastedLine, path: Path, document: Document) -> bool:
+def _is_manifest_entry(part: PastedLine, path: Path, document: Document) -> bool:
     """Return whether a non-answer line, which YAML reads as the entry at `path`, belongs to the manifest."""
     from archlint.manifest import shapes
 
     if len(path) <= 1:
-        return part.text.startswith(("{", '"'))
-    if part.is_stray and shapes.model_at(path[:-1]):
-        return bool(shapes.at((*path[:-1], str(path[-1]).partition(".")[0])))
-    if len(path) == 2 and shapes.is_item(path) and isinstance(value_at(document.data, path), str):
-        return path[0] == "from"
+        return part.text.startswith(("{", '"'))  # at the top level, only JSON syntax counts
+
+    parent = path[:-1]
+    key = str(path[-1])
+    if part.is_stray and shapes.model_at(parent):
+        # A key such as `pool.size` belongs here if `pool` is a field of its mapping.
+        return bool(shapes.at((*parent, key.partition(".")[0])))
+
+    is_directly_in_section = len(path) == 2
+    if is_directly_in_section and shapes.is_item(path) and isinstance(value_at(document.data, path), str):
+        return path[0] == "from"  # the items of other sections are mappings, not text
+
     # YAML reads "Is it so? If so:" as a key, but a setting such as `Max Pool Size` really is one.
-    return not re.search(r"[?`, ]" if len(path) == 2 else r"[?`,]", str(path[-1]))
+    signs_of_prose = r"[?`, ]" if is_directly_in_section else r"[?`,]"
+    return not re.search(signs_of_prose, key)
 
 
-def _is_own_key(part: PastedLine, path: Path, document: Document) -> bool:
+def _is_manifest_key(part: PastedLine, path: Path, document: Document) -> bool:
     """Return whether an apparent answer is really a manifest key with dots, such as the topic `jobs.created`."""
     from archlint.manifest import shapes
 
-    if len(path) == 1 or shapes.model_at(path[:-1]):
-        return bool(shapes.at(path))
-    if part.route.partition(".")[0] == "flows" and "entry:" in part.value:  # a whole flow
+    parent_has_fixed_keys = len(path) == 1 or shapes.model_at(path[:-1])
+    if parent_has_fixed_keys:
+        return bool(shapes.at(path))  # only if the schema has this key
+
+    declares_whole_flow = part.route.partition(".")[0] == "flows" and "entry:" in part.value
+    if declares_whole_flow or _leads_to_field(part, document):
         return False
-    is_invalid_item = shapes.is_item(path) and part.route.count(".") > 1 and "{" not in part.value
-    return not _leads_to_field(part, document) and not (is_invalid_item and "\n" not in part.value)
+
+    # A named item needs a mapping as its value, so `a.b.c: 2` in its place is a mistyped answer.
+    may_be_mapping = "{" in part.value or "\n" in part.value
+    is_mistyped_answer = shapes.is_item(path) and part.route.count(".") > 1 and not may_be_mapping
+    return not is_mistyped_answer
 
 
 def _leads_to_field(part: PastedLine, document: Document) -> bool:

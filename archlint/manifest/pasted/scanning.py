@@ -62,6 +62,7 @@ class PastedLine:
 
     @property
     def is_stray(self) -> bool:
+        """Return whether the line is neither an answer, which has a route, nor text copied from a report."""
         return not self.route and not self.is_report_text
 
 
@@ -72,19 +73,21 @@ def scan(text: str) -> tuple[list[PastedLine], list[PastedLine]]:
     """
     unindented: list[PastedLine] = []
     tail: list[PastedLine] = []
-    paragraph = ""  # the first line after the last blank line or answer
-    end = 0
+    paragraph_start = ""  # the first line after the last blank line or answer
+    previous_end = 0
     for line in _lines(text):
         previous = tail[-1] if tail else None
-        gap = text[end : line.start]
-        end = line.end
+        gap = text[previous_end : line.start]
+        previous_end = line.end
         if previous is None or previous.route or _follows_blank_line(gap) or _LOCATION.match(line.text):
-            paragraph = line.text
-        if previous and (longer := _continued(previous, gap, line)):
-            tail[-1] = longer
-        elif part := _classified(line, previous, gap, paragraph):
+            paragraph_start = line.text
+        if previous and (extended_previous := _continued(previous, gap, line)):
+            tail[-1] = extended_previous
+        elif part := _classified(line, previous, gap, paragraph_start):
             tail.append(part)
         else:
+            # This line belongs to the manifest, so the block so far isn't the file's end. Keep only its unindented
+            # answers, and start a new block.
             unindented += [part for part in tail if "." in part.route and not part.column]
             tail = _appended_answer(line)
     return unindented, tail
@@ -92,9 +95,11 @@ def scan(text: str) -> tuple[list[PastedLine], list[PastedLine]]:
 
 def can_start_paste(part: PastedLine) -> bool:
     """Return whether the line looks pasted on its own, and not like a mistake in the manifest's last line."""
-    if part.route or _DOTTED_KEY.match(part.text) or _is_prose(part):
+    looks_like_answer = part.route or _DOTTED_KEY.match(part.text)
+    if looks_like_answer or _is_prose(part):
         return True
-    return not part.column and not _YAML.match(part.text)
+    is_unindented = part.column == 0
+    return is_unindented and not _YAML.match(part.text)
 
 
 def gaps_around(text: str, parts: Sequence[PastedLine]) -> list[str]:
@@ -114,8 +119,10 @@ def blanked(text: str, parts: Sequence[PastedLine]) -> str:
 
 def _with_plain_ending(gap: str) -> str:
     """Return the text with ordinary spaces as the indentation of its trailing blank and comment lines."""
-    end = max((line.start + len(line.text.rstrip(SPACES)) for line in _lines(gap)), default=0)
-    return gap[:end] + re.sub(rf"(?<![^\r\n])[{SPACES}]+", lambda indent: " " * len(indent[0]), gap[end:])
+    content_end = max((line.start + len(line.text.rstrip(SPACES)) for line in _lines(gap)), default=0)
+    indentation = rf"(?<![^\r\n])[{SPACES}]+"  # any kind of space at the start of a line
+    ending = re.sub(indentation, lambda indent: " " * len(indent[0]), gap[content_end:])
+    return gap[:content_end] + ending
 
 
 def _lines(text: str) -> Iterator[PastedLine]:
@@ -129,6 +136,7 @@ def _lines(text: str) -> Iterator[PastedLine]:
 
 
 def _follows_blank_line(gap: str) -> bool:
+    """Return whether the line above is blank. `gap` holds the blanks and comments since the last line of content."""
     lines_between = _BREAK.split(gap)[1:-1]
     return bool(lines_between) and "#" not in lines_between[-1]
 
@@ -139,26 +147,31 @@ def _classified(line: PastedLine, previous: PastedLine | None, gap: str, paragra
     `gap` is the text between `previous` and this line, and `paragraph` is the first line of the current paragraph.
     """
     is_adjacent = not _follows_blank_line(gap)
-    follows_text = previous is not None and is_adjacent and previous.is_report_text
-    is_in_finding = follows_text and bool(_LOCATION.match(paragraph))
+    follows_report_text = previous is not None and is_adjacent and previous.is_report_text
+    is_in_finding = follows_report_text and bool(_LOCATION.match(paragraph))
     report_text = replace(line, is_report_text=True)
     if answer := _as_answer(line):
         # A finding lists the values that would clear it as `path = value`. These are not answers.
         has_separator = re.match(r"\s*:|=", line.text.removeprefix(answer.route))
-        is_quoted = follows_text and "?" not in paragraph and not has_separator
+        is_under_question = "?" in paragraph
+        is_quoted = follows_report_text and not is_under_question and not has_separator
         return report_text if is_quoted else answer
+
+    # Lines with the shape of manifest content belong to the manifest, unless a report quotes them.
     if _starts_section(line) or _appended_answer(line):
-        is_quoted = is_in_finding or (follows_text and "`" in line.text)
+        is_quoted = is_in_finding or (follows_report_text and "`" in line.text)
         return report_text if is_quoted else None
     if previous and _is_nested_in_stray(line, previous):
         return None
+
+    # The others are report text if they are prose, or the wrapped end of prose or of a comment.
     if is_in_finding or _is_prose(line):
         return report_text
     if not _YAML.match(line.text):
         has_comment_above = "#" in gap or (previous is not None and " #" in previous.value)
-        is_continuation = follows_text or (is_adjacent and has_comment_above)
+        is_continuation = follows_report_text or (is_adjacent and has_comment_above)
         return report_text if is_continuation else line
-    if previous and follows_text and _is_wrapped_text(line, previous):
+    if previous and follows_report_text and _is_wrapped_text(line, previous):
         return report_text
     return line if _can_be_stray(line, previous) else None
 
@@ -166,11 +179,12 @@ def _classified(line: PastedLine, previous: PastedLine | None, gap: str, paragra
 def _is_wrapped_text(line: PastedLine, previous: PastedLine) -> bool:
     """Return whether a line that looks like YAML, such as "so:", is more of the text above it."""
     if "`" in line.text:
-        return True
+        return True  # reports quote code in backticks
     if line.column > _TEXT_INDENT or _DOTTED_KEY.match(line.text):
-        return False
+        return False  # indented deeper than a report's sentences, or shaped like an answer
     is_mid_sentence = " " in previous.text and not previous.text.rstrip().endswith(".")
-    return is_mid_sentence or not line.column
+    is_unindented = line.column == 0  # where a terminal continues a wrapped line
+    return is_mid_sentence or is_unindented
 
 
 def _is_prose(line: PastedLine) -> bool:
@@ -186,7 +200,7 @@ def _starts_section(line: PastedLine) -> bool:
 
 
 def _is_nested_in_stray(line: PastedLine, previous: PastedLine) -> bool:
-    """Return whether the line is the content of a key or bracket, so that both are the manifest's own."""
+    """Return whether the line is indented under an unrecognised line that opens a YAML block, such as `key: |`."""
     opens_block = previous.text.rstrip().endswith((":", "|", ">", "|-", ">-"))
     return previous.is_stray and opens_block and line.column > previous.column
 
@@ -195,21 +209,30 @@ def _can_be_stray(line: PastedLine, previous: PastedLine | None) -> bool:
     """Return whether a line of YAML may be a mistyped answer, rather than more of the manifest."""
     if _DOTTED_KEY.match(line.text):
         return True
-    if previous is None or (previous.is_stray and line.column):
+    if previous is None:  # nothing pasted comes before it
         return False
-    if previous.is_report_text:  # an answer would follow its question here
-        return previous.column > 0 or not line.column
-    return line.column in (0, previous.column)
+    if line.column == 0:
+        return True
+    # An indented line counts only where an answer would be: below an indented question, or aligned with an answer.
+    if previous.is_stray:
+        return False
+    if previous.is_report_text:
+        return previous.column > 0
+    return line.column == previous.column
 
 
 def _as_answer(line: PastedLine) -> PastedLine | None:
-    """Return the line split into a route and a value if it has the form of an answer, or None."""
+    """Return the line split into a route and a value if it has the form of an answer, or None.
+
+    An answer looks like `services.web.replicas: 2` or `flows: {...}`, and may be in backticks.
+    """
     span = _CODE_SPAN.fullmatch(line.text)
     text = with_plain_spaces(span[1] if span else line.text)
     match = _ANSWER.match(text)
     if match and match["section"] == "archlint":  # a file name
         return None
     if match and match["section"] not in SECTIONS:
+        # Accept a misspelt section, as in `servces.web.replicas`, only in a route of three or more steps.
         is_typo = match["route"].count(".") > 1 and only_spelling(match["section"], SECTIONS)
         if not is_typo:
             return None
@@ -232,14 +255,18 @@ def _continued(part: PastedLine, gap: str, line: PastedLine) -> PastedLine | Non
     if _as_answer(line):
         return None
     text = part.text + gap + line.text
+    # A terminal may wrap inside the path: `services.web.rep` on one line, and `licas: 2` on the next.
     is_cut_in_path = _BREAK.fullmatch(gap) and not re.search(r"[\s:=]", part.text) and not _starts_section(line)
-    if is_cut_in_path and re.match(r"(?![A-Z])[^\s:]*:", line.text):
+    rest_of_path = r"(?![A-Z])[^\s:]*:"  # a word and its colon, but not a label such as `Fix:`
+    if is_cut_in_path and re.match(rest_of_path, line.text):
         answer = _as_answer(replace(part, text=part.text + line.text))
-        return answer and replace(answer, text=text)
-    if not part.route or _starts_section(line):
+        return replace(answer, text=text) if answer else None
+
+    is_answer = bool(part.route)
+    if not is_answer or _starts_section(line):
         return None
-    longer = replace(part, text=text, value=with_plain_spaces(part.value + gap + line.text))
-    return longer if _continues_value(part, gap, line, longer.value) else None
+    extended = replace(part, text=text, value=with_plain_spaces(part.value + gap + line.text))
+    return extended if _continues_value(part, gap, line, extended.value) else None
 
 
 def _continues_value(answer: PastedLine, gap: str, line: PastedLine, longer_value: str) -> bool:
@@ -248,20 +275,25 @@ def _continues_value(answer: PastedLine, gap: str, line: PastedLine, longer_valu
 
     is_deeper = line.column > answer.column
     is_next_line = len(_BREAK.findall(gap)) == 1
-    is_text = line.column <= _TEXT_INDENT and _is_prose(line)
+    is_prose = line.column <= _TEXT_INDENT and _is_prose(line)
     if _has_unclosed_delimiter(answer.value):
-        return not _has_unclosed_delimiter(longer_value) or ((is_deeper or is_next_line) and not is_text)
+        closes_delimiter = not _has_unclosed_delimiter(longer_value)
+        return closes_delimiter or ((is_deeper or is_next_line) and not is_prose)
+
     first_line = re.split(r"[#\r\n]", answer.value)[0].strip()
-    # An indented line continues a block scalar, or a value that starts below its key.
-    if is_deeper and (first_line.startswith(("|", ">")) or not (first_line or is_text)):
+    is_block_scalar = first_line.startswith(("|", ">"))
+    starts_below_key = not first_line and not is_prose
+    if is_deeper and (is_block_scalar or starts_below_key):
         return True
+
+    # What remains is a value that a terminal wrapped. A gap or a comment would have ended it.
     if not is_next_line or " #" in answer.value:
         return False
-    # Any line would fit a field that takes free text.
-    if is_text and valid_readings(answer.route, "any free text"):
-        return False
-    is_word = not is_text or not valid_readings(answer.route, answer.value)
-    return is_word and bool(valid_readings(answer.route, longer_value))
+    if is_prose and valid_readings(answer.route, "any free text"):
+        return False  # any line would fit this field, so fitting proves nothing
+    if is_prose and valid_readings(answer.route, answer.value):
+        return False  # the value is complete without the line
+    return bool(valid_readings(answer.route, longer_value))
 
 
 def _has_unclosed_delimiter(value: str) -> bool:

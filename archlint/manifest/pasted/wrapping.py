@@ -29,11 +29,12 @@ def valid_readings(route: str, value: str) -> list[str]:
     """
     first, *others = _BREAK_AT_MARGIN.split(value, _MAX_BREAKS)
     path = _path_in_schema(route)
-    plan = plan_at(path)
-    if not plan:
+    field_schema = plan_at(path)
+    if not field_schema:
         return []
     readings = []
-    meanings = []  # `1d` and `1 d` are one reading
+    parsed_values = []  # `1d` and `1 d` are one reading
+    # Try each break as nothing, and as an indented line break, which YAML reads as a space.
     for separators in product(("", "\n "), repeat=len(others)):
         text = first + "".join(separator + line for separator, line in zip(separators, others, strict=True))
         try:
@@ -41,23 +42,24 @@ def valid_readings(route: str, value: str) -> list[str]:
         except OverrideError:
             continue
         data = long_form_at(path, data)
-        if not can_read(plan, data):
+        if not can_read(field_schema, data):
             continue
-        meaning = reader(plan)(data)
-        if meaning not in meanings:
-            meanings.append(meaning)
+        parsed = reader(field_schema)(data)
+        if parsed not in parsed_values:
+            parsed_values.append(parsed)
             readings.append(text)
     return readings
 
 
 def _path_in_schema(route: str) -> Path:
-    """Return the route as a path in which each list item is the first; () if it is not a route."""
+    """Return a route as a path for schema lookups, or () if it is invalid: `calls[db]` gives `("calls", 0)`."""
     try:
         steps = parse_route(route)
     except FieldPathError:
         return ()
     path: Path = ()
     for step in steps:
+        # Brackets may also quote a key, so ask the schema whether there is a list here.
         is_item = step.bracketed and plan_at((*path, 0))
         path = (*path, 0 if is_item else step.name or "")
     return path

@@ -94,16 +94,16 @@ class ManifestTreeBuilder:
         self.problems: list[Problem] = []
         self.nulls: list[Path] = []
         self.extensions: list[tuple[Path, Any]] = []
-        self._plain = Memo()
+        self._typed_scalars = Memo()
         if len(_CHECKED_NAMES) > _MAX_CHECKED_NAMES:
             _CHECKED_NAMES.clear()
         self._stack: list[_Frame] = []
         self._anchors: dict[str, Anchor] = {}
-        self._open: dict[int, Anchor] = {}
+        self._open_anchors: dict[int, Anchor] = {}
         self._removals: dict[int, list[_Key]] = {}
         self._merges: set[int] = set()
         self._duplicates: list[tuple[int, int, str, Path]] = []
-        self._expanded = 0
+        self._alias_node_count = 0
 
     def document(self) -> dict[str, Any] | None:
         """Parse the text and return its top-level mapping; None if it cannot be read. Fills `problems`."""
@@ -126,6 +126,7 @@ class ManifestTreeBuilder:
     def _close_open_collections(self) -> None:
         """End the collections that were still open at the node where reading stopped."""
         count = len(self.nodes.starts)
+        # An open collection has a huge placeholder as its end, so `min` changes only those.
         for node, end in self.nodes.extents.items():
             self.nodes.extents[node] = min(end, count)
 
@@ -153,7 +154,7 @@ class ManifestTreeBuilder:
         is None in a list, and `_AWAITING_KEY` in a mapping that expects a key.
         """
         next_event = loader.get_event
-        plain_scalars = self._plain
+        plain_scalars = self._typed_scalars
         names = _CHECKED_NAMES
         starts = self.nodes.starts
         ends = self.nodes.ends
@@ -172,13 +173,14 @@ class ManifestTreeBuilder:
                 add_end(event.end_mark.index)
                 value = event.value
                 if key is _AWAITING_KEY:
+                    # A known, ordinary key needs no checks unless it is a duplicate or has an anchor or tag.
                     key = names.get(value)
                     if key is None or key in container or event.anchor is not None or event.tag is not None:
                         key = self._read_key(event, container, node)
                     continue
                 if event.anchor is not None or event.tag is not None:
                     value = self._read_marked_scalar(event, container, key)
-                elif event.implicit[0]:
+                elif event.implicit[0]:  # unquoted, so it may be a number, boolean or null
                     value = plain_scalars[value]
                 if value is None:
                     self._handle_null(container, key, node)
@@ -191,10 +193,11 @@ class ManifestTreeBuilder:
             elif kind is MappingEndEvent or kind is SequenceEndEvent:
                 ends[node] = event.end_mark.index
                 extents[node] = len(starts)
-                if self._merges or self._removals or self._open:
+                if self._merges or self._removals or self._open_anchors:
                     self._end_collection(container, node)
                 container, key, node = self._stack.pop()
                 if key is not None:
+                    # A mapping now expects a key, unless the collection that ended was itself written as one.
                     key = key.value if isinstance(key, _Unnamed) else _AWAITING_KEY
             elif kind is MappingStartEvent or kind is SequenceStartEvent:
                 container, key, node = self._start_collection(event, container, key, node)
@@ -231,7 +234,9 @@ class ManifestTreeBuilder:
     def _next_value_path(self, container: Any, key: _Key) -> Path:
         """Return the path of the value that is expected next in `container`."""
         # A key of None marks a list, whose step is an index. The first frame only wraps the document.
-        parts = [len(outer) - 1 if part is None else part for outer, part, _ in self._stack[1:]]
+        parts: list[int | str | _Dropped] = []
+        for ancestor, ancestor_key, _ in self._stack[1:]:
+            parts.append(len(ancestor) - 1 if ancestor_key is None else ancestor_key)
         if self._stack:
             parts.append(len(container) if key is None else key)
         return tuple(part.name if isinstance(part, _Dropped) else part for part in parts)
@@ -260,7 +265,8 @@ class ManifestTreeBuilder:
             path = self._next_value_path(container, text)
             self._duplicates.append((len(self.nodes.starts) - 1, node, text, path))
             return self._mark_for_removal(_Dropped(text), node)
-        if is_plain and not isinstance(self._plain[text], str):
+        # Without quotes, YAML reads a key such as `404` or `true` as a number or boolean.
+        if is_plain and not isinstance(self._typed_scalars[text], str):
             message = f"the key `{text}` is not a string; quote it" if text else "empty key"
             self._report("MAN002", message, self._next_value_path(container, text), self._last_node_place(), "key")
         elif is_extension(text):
@@ -268,6 +274,7 @@ class ManifestTreeBuilder:
             if is_extension_block(path) and not self._is_in_extension(path[:-1]):
                 self._mark_for_removal(text, node)
         elif text != "<<" and is_plain:
+            # Cache an ordinary key, so that `_build` can skip these checks next time.
             _CHECKED_NAMES[text] = text
         return text
 
@@ -288,7 +295,8 @@ class ManifestTreeBuilder:
     def _read_marked_scalar(self, event: Any, container: Any, key: _Key) -> Any:
         """Return the value of a scalar that has an anchor or a tag, and record the anchor."""
         path = self._next_value_path(container, key)
-        value = self._plain[event.value] if event.implicit[0] else event.value
+        is_unquoted = event.implicit[0]
+        value = self._typed_scalars[event.value] if is_unquoted else event.value
         if event.tag is not None:
             value = self._read_tagged_scalar(event, path)
         if event.anchor is not None:
@@ -310,7 +318,10 @@ class ManifestTreeBuilder:
         return self.spans.tag_place(len(self.nodes.starts) - 1)
 
     def _handle_null(self, container: Any, key: _Key, node: int) -> None:
-        """Report a null value and leave it out. An `x-` block keeps it, and the top level is checked later."""
+        """Report a null value and leave it out. An `x-` block keeps it, and the top level is checked later.
+
+        `key` is None in a list. In a mapping it is the current key, or `_AWAITING_KEY` if a key comes next.
+        """
         path = self._next_value_path(container, key)
         if not self._stack or self._is_in_extension(path):
             if key is None:
@@ -329,6 +340,10 @@ class ManifestTreeBuilder:
             self._mark_for_removal(key, node)
 
     def _record_anchor(self, event: Any, value: Any, path: Path, is_open: bool = False) -> None:
+        """Remember the last node as an `&anchor`. `is_open` marks a collection whose content is still to be read.
+
+        The current counts of alias nodes and `x-` blocks are saved, to tell at its end which of them are inside it.
+        """
         node = len(self.nodes.starts) - 1
         extension_count = len(self.extensions)
         is_in_extension = self._is_in_extension(path)
@@ -337,31 +352,36 @@ class ManifestTreeBuilder:
             value,
             path,
             raw=is_in_extension,
-            expanded=self._expanded,
+            expanded=self._alias_node_count,
             first_extension=extension_count,
             last_extension=extension_count,
             open=is_open,
         )
         self._anchors[event.anchor] = anchor
         if is_open:
-            self._open[node] = anchor
+            self._open_anchors[node] = anchor
 
     # -- collections
 
     def _start_collection(self, event: Any, container: Any, key: _Key, node: int) -> _Frame:
-        """Add a new mapping or list to its container, and return the new container, key and node."""
+        """Add a new mapping or list to its container, and return the new container, key and node.
+
+        `key` is None in a list. In a mapping it is the current key, or `_AWAITING_KEY` if a key comes next.
+        """
         nodes = self.nodes
         new_node = len(nodes.starts)
         nodes.starts.append(event.start_mark.index)
         nodes.ends.append(event.end_mark.index)
-        nodes.extents[new_node] = OPEN
+        nodes.extents[new_node] = OPEN  # its last child isn't known yet
         is_mapping = type(event) is MappingStartEvent
         if is_mapping:
             nodes.mappings.add(new_node)
         if len(self._stack) >= MAX_DEPTH:
             self._stop_reading(f"nested more than {MAX_DEPTH} levels deep", self._next_value_path(container, key))
         if key is _AWAITING_KEY:
-            key = self._mark_for_removal(_Unnamed(self._collection_as_key(container, node)), node)
+            # A collection is invalid as a key. Read both it and its value under placeholders, which are removed later.
+            key_of_its_value = self._collection_as_key(container, node)
+            key = self._mark_for_removal(_Unnamed(key_of_its_value), node)
         value: Any = {} if is_mapping else []
         if event.anchor is not None or event.tag is not None:
             self._mark_collection(event, value, self._next_value_path(container, key), is_mapping)
@@ -393,17 +413,18 @@ class ManifestTreeBuilder:
             value = container.pop(key, None)
             if isinstance(key, str) and is_extension(key):
                 self.extensions.append(((*self._open_collection_path(), key), value))
-        anchor = self._open.pop(node, None)
+        anchor = self._open_anchors.pop(node, None)
         if anchor is not None:
             anchor.open = False
             # Count the nodes written in the anchor, plus those that its aliases expand to.
-            anchor.size = len(self.nodes.starts) - node + self._expanded - anchor.expanded
+            anchor.size = len(self.nodes.starts) - node + self._alias_node_count - anchor.expanded
             anchor.last_extension = len(self.extensions)
 
     def _open_collection_path(self) -> Path:
         """Return the path of the collection that is being read."""
         parent, key, _ = self._stack[-1]
         depth = len(self._stack) - 1
+        # The stack already leads to this collection, so cut off the extra step for a next value.
         return self._next_value_path(parent, key)[:depth]
 
     def _apply_merge_key(self, container: dict[Any, Any], path: Path) -> None:
@@ -422,7 +443,10 @@ class ManifestTreeBuilder:
     # -- aliases
 
     def _read_alias(self, event: Any, container: Any, key: _Key, node: int) -> _Key:
-        """Replace an alias with a copy of its anchor, or report it. Return the `key` with which `_build` continues."""
+        """Replace an alias with a copy of its anchor, or report it. Return the `key` with which `_build` continues.
+
+        `key` is None in a list. In a mapping it is the current key, or `_AWAITING_KEY` if a key comes next.
+        """
         alias = len(self.nodes.starts)
         self.nodes.starts.append(event.start_mark.index)
         self.nodes.ends.append(event.end_mark.index)
@@ -448,12 +472,17 @@ class ManifestTreeBuilder:
         return None if key is None else _AWAITING_KEY
 
     def _skip_node(self, container: Any, key: _Key, node: int) -> _Key:
-        """Leave the last node out of the tree, and return the `key` with which `_build` continues."""
+        """Leave the last node out of the tree, and return the `key` with which `_build` continues.
+
+        `key` is None in a list. In a mapping it is the current key, or `_AWAITING_KEY` if a key comes next.
+        """
         if key is None:
             self.nodes.skipped.add(len(self.nodes.starts) - 1)
             return None
         if key is _AWAITING_KEY:
+            # The skipped node was a key, so its value goes under a placeholder that is removed later.
             return self._mark_for_removal(_Dropped("?"), node)
+        # Keep the key until the mapping ends, so that a duplicate of it is still found.
         container[key] = None
         self._mark_for_removal(key, node)
         return _AWAITING_KEY
@@ -461,15 +490,17 @@ class ManifestTreeBuilder:
     def _alias_as_key(self, anchor: Anchor, container: Any, node: int) -> _Key:
         """Return the key that an alias names. Report it if its anchor is not a text."""
         if isinstance(anchor.value, str):
-            return self._check_key(anchor.value, False, container, node)
+            return self._check_key(anchor.value, is_plain=False, container=container, node=node)
         return self._collection_as_key(container, node)
 
     def _copy_of_anchor(self, anchor: Anchor, path: Path) -> Any:
         """Return a copy of an anchor's value for an alias. Stop reading if aliases exceed the size or depth limit."""
-        self._expanded += anchor.size
-        if self._expanded > MAX_EXPANDED:
+        self._alias_node_count += anchor.size
+        if self._alias_node_count > MAX_EXPANDED:
             self._stop_reading(f"aliases expand to more than {MAX_EXPANDED:,} values", path)
         is_in_extension = self._is_in_extension(path)
+        # Nested `x-` blocks are kept apart from the tree, so list the anchor's blocks again under the alias's path.
+        # An anchor that is itself in an `x-` block (`raw`) still contains them, so its copy is cleaned instead.
         if not is_in_extension and not anchor.raw:
             for extension_path, value in self.extensions[anchor.first_extension : anchor.last_extension]:
                 self.extensions.append((path + extension_path[len(anchor.path) :], value))

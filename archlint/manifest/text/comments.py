@@ -18,9 +18,11 @@ _CANDIDATE = re.compile(
 )
 """Also matches misspelt directives, which would otherwise be ignored without a message."""
 _COMMENT = re.compile(r"(?<![^\s])#")
-_CODE = re.compile(r"""#[ \t]*+(?:-[ \t]|[\w."'/-]++[ \t]*+(?::\s|=|\{|"))""")
+_COMMENTED_OUT_CODE = re.compile(r"""#[ \t]*+(?:-[ \t]|[\w."'/-]++[ \t]*+(?::\s|=|\{|"))""")
 """Matches a comment that starts like a line of YAML or HCL."""
-_OF_A_TOOL = re.compile(r"#[ \t]*+(?i:[\w-]*(?:ignore|lint|semgrep|scan)|no(?:qa|sec|sonar)|pragma|renovate)\b")
+_OTHER_TOOL_DIRECTIVE = re.compile(
+    r"#[ \t]*+(?i:[\w-]*(?:ignore|lint|semgrep|scan)|no(?:qa|sec|sonar)|pragma|renovate)\b"
+)
 """Matches the comments of other tools that also start like that, such as `# tflint-ignore: rule`."""
 _FROM_HASH_TO_LINE_END = re.compile(r"#([^\r\n]*)")
 
@@ -94,23 +96,31 @@ def _comment_of_match(
     """Return the directive for a match, even if it follows another comment, or None if it's inside a value."""
     start = candidate.start()
     line_start = lines.begin(lines.position(start)[0])
-    marks = (mark.start() for mark in _COMMENT.finditer(text, line_start, start + 1))
-    first = next((mark for mark in marks if not in_scalar(mark)), None)
-    if first is None:
+    hash_signs = (mark.start() for mark in _COMMENT.finditer(text, line_start, start + 1))
+    comment_start = next((mark for mark in hash_signs if not in_scalar(mark)), None)
+    if comment_start is None:
         return None
-    is_alone = not text[line_start:first].strip()
+    is_alone = not text[line_start:comment_start].strip()
     # An ignore that is commented out with its line must not act on the next one.
-    if first < start and is_alone and _CODE.match(text, first) and not _OF_A_TOOL.match(text, first):
+    follows_other_comment = comment_start < start
+    if (
+        follows_other_comment
+        and is_alone
+        and _COMMENTED_OUT_CODE.match(text, comment_start)
+        and not _OTHER_TOOL_DIRECTIVE.match(text, comment_start)
+    ):
         return None
+    prefix, directive = candidate.groups()  # `archlint:`, and what follows it
     end = start + len(candidate[0].rstrip())
-    return Comment(candidate[2].rstrip(), lines.place(start, end), is_alone, candidate[1].rstrip())
+    return Comment(directive.rstrip(), lines.place(start, end), is_alone, prefix.rstrip())
 
 
 def _is_in_scalar(index: int, spans: SpanIndex) -> bool:
     """Return whether the character at an index is part of a scalar."""
     # Only the last node that begins before the index can contain it.
     node = bisect_right(spans.nodes.starts, index) - 1
-    if node < 0 or node in spans.nodes.extents:
+    is_collection = node in spans.nodes.extents
+    if node < 0 or is_collection:
         return False
     start, end = spans.extent(node)
     # A block scalar's header line may end in a comment, so only the lines below it count.

@@ -48,7 +48,7 @@ _NEXT_ENTRY = r", [a-z_]++: "
 """What follows a name that is itself a value, as in `{to: auth, timeout: 1s}`."""
 _EMPTY_MAPPINGS = ("{}`", "{}}", "{}, ")
 """An empty mapping and what ends it, as in `{token: {}}`."""
-_BEFORE_TOKENS = frozenset({"bearer", "basic", "digest"})
+_HTTP_AUTH_SCHEMES = frozenset({"bearer", "basic", "digest"})
 """Words that a secret may follow after only a space, as it may follow the name of a secret."""
 _COMMAND = (
     r"\b(?:curl|wget|mysql\w*+|mariadb[\w-]*+|redis-cli|sshpass|docker\s++login|ldap\w++|mongo\w*+|sqlcmd|htpasswd"
@@ -156,6 +156,7 @@ def _credential_spans(
     # Blank out contacts such as `#team-auth`, which only look like secrets. Positions stay the same.
     if "#" in text or "@" in text or "teams.microsoft" in text:
         text = re.sub(_CONTACT, lambda contact: " " * len(contact[0]), text)
+    # Each cheap test below skips a slower search that could not match.
     lowered = text.lower()
     if _has_hint(lowered):
         yield from _named_secret_spans(text, components, is_public)
@@ -184,15 +185,21 @@ def _named_secret_spans(text: str, components: frozenset[str], is_public: IsPubl
         if name == "key":  # `Access key: x`
             text_before = text[max(0, match.start() - 40) : match.start()].lower()
             name = "-".join([*text_before.split()[-1:], name])
-        if re.compile(_PORT).match(text, match.end(1)) is not None or _has_no_value(match, components):
+        is_host_with_port = re.compile(_PORT).match(text, match.end(1)) is not None
+        if is_host_with_port or _has_no_value(match, components):
             continue
-        is_named = names_a_secret(name)
+
+        # First, the name must announce a secret. Any name that ends in `key` does so before a long random value.
+        is_secret_name = names_a_secret(name)
         if name.endswith("key") and re.compile(_LONG_KEY).match(text, position) is not None:
-            is_named = True
-        if not (is_named or name in _BEFORE_TOKENS) or _is_word_of_sentence(match):
+            is_secret_name = True
+        if not (is_secret_name or name in _HTTP_AUTH_SCHEMES) or _is_word_of_sentence(match):
             continue
+
+        # Second, the value must look like a password, unless it is assigned (`token=x`) or an option's (`--token x`).
         value_pattern = _pattern_of_value(name, is_yaml=bool(blanks) or "," in match[0])
-        is_certain = is_named and (blanks is not None or name[0] == "-")
+        is_assignment = blanks is not None
+        is_certain = is_secret_name and (is_assignment or name.startswith("-"))
         # Only test the start of the value, so that a long line isn't rescanned for each name in it.
         start = text[position : position + _DECIDING_LENGTH]
         seems_secret = is_certain or _may_be_password(start[: _end_of_value(start, 0, value_pattern)])
@@ -219,22 +226,26 @@ def _is_word_of_sentence(name: re.Match[str]) -> bool:
         return False
     text = name.string
     separator = text[name.end(1) : name.end()].strip()
-    is_reference = re.compile(_REFERENCE).match(text, name.end()) is not None
+    # A reference is a ticket, a date, a version or a link.
+    precedes_reference = re.compile(_REFERENCE).match(text, name.end()) is not None
+    # A separator such as `=` or `:` assigns a value. The one exception is a label, as in `auth: OPS-1234`.
     if separator not in ("", ","):
-        return is_reference and name[0].lower() == "auth: "
+        return precedes_reference and name[0].lower() == "auth: "
     next_word = re.compile(r"[\w(]\S{0,40}+(?!\S)").match(text, name.end())
-    return is_reference or (next_word is not None and not _may_be_password(next_word[0]))
+    return precedes_reference or (next_word is not None and not _may_be_password(next_word[0]))
 
 
 def _has_no_value(name: re.Match[str], components: frozenset[str]) -> bool:
     """Return whether a secret-like name has no value after it, as with `auth` in `{to: auth, timeout: 1s}`."""
     text = name.string
-    if re.compile(_NEXT_ENTRY).match(text, name.end(1)) is not None or text.startswith(_EMPTY_MAPPINGS, name.end()):
+    word, spaces_after_operator = name.groups()
+    is_followed_by_next_key = re.compile(_NEXT_ENTRY).match(text, name.end(1)) is not None
+    if is_followed_by_next_key or text.startswith(_EMPTY_MAPPINGS, name.end()):
         return True
-    if name[1] not in components:
+    if word not in components:
         return False
-    # A setting may have the name of a component. A label, as in `auth: 20 connections`, starts its text.
-    has_operator = name[2] is not None  # `=`, `:` or `>`
+    # A component may be called `auth`. Then `auth=x` is still a secret, but the label in `auth: 20 connections` isn't.
+    has_operator = spaces_after_operator is not None  # `=`, `:` or `>`
     is_assignment = has_operator and not text.startswith("{", name.end())
     is_label = name.start() == 0 and name[0].endswith(": ")
     return is_label or not is_assignment
@@ -244,7 +255,8 @@ def _end_of_value(text: str, start: int, value_pattern: str) -> int:
     """Return the index where the value at `start` ends: at its closing quote, or where the pattern ends."""
     quotes = re.compile(_QUOTES).match(text, start)
     if quotes is not None:
-        return _closing_quote(text, quotes.end(), quotes[1], quotes[2])
+        backslashes, quote = quotes.groups()
+        return _closing_quote(text, quotes.end(), backslashes, quote)
     match = re.compile(value_pattern).match(text, start)
     return match.end() if match is not None else start
 

@@ -29,21 +29,25 @@ def _routes_to(service: Object, production: Production) -> Iterator[tuple[Addres
         if any((entry.namespace, entry.service) == (service.namespace, service.name) for entry in entries):
             yield item.address, _ALL_PODS
     for host in production.hosts:
-        if _is_host_of(service, host.name, host.user.scope):
-            yield host.user, _ALL_PODS
+        caller = host.user
+        if _is_host_of(service, host.name, namespace=caller.scope):
+            yield caller, _ALL_PODS
     yield from ((service.address, subset) for subset in _routed_subsets(service, production))
 
 
 def _routed_subsets(service: Object, production: Production) -> Iterator[Selector]:
     """Yield the subsets of a Service's pods that Istio sends traffic to."""
     subsets = {None: _ALL_PODS, **_subsets_of(service, production)}
-    for item in (item for item in mesh_rules_of(production) if item.kind == "VirtualService"):
-        routes = (route for protocol in ("http", "tls", "tcp") for route in item.spec[protocol].each())
-        for backend in (backend for route in routes for backend in weighted_backends(list(route["route"].each()))):
-            destination = backend["destination"]
-            subset = subsets.get(destination["subset"].text())
-            if subset is not None and _is_host_of(service, destination["host"].text(), item.namespace):
-                yield subset
+    for rule in mesh_rules_of(production):
+        if rule.kind != "VirtualService":
+            continue
+        routes = (route for protocol in ("http", "tls", "tcp") for route in rule.spec[protocol].each())
+        for route in routes:
+            for backend in weighted_backends(list(route["route"].each())):
+                destination = backend["destination"]
+                subset = subsets.get(destination["subset"].text())
+                if subset is not None and _is_host_of(service, destination["host"].text(), rule.namespace):
+                    yield subset
 
 
 def _subsets_of(service: Object, production: Production) -> dict[str | None, Selector]:

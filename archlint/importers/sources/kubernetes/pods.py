@@ -60,8 +60,9 @@ def _state_probes(component: Component, workload: Workload) -> None:
     missing = [key for kind, key in PROBES if probes[kind] is None and kind != "startup"]
     # An unread chart may add sidecars, but they won't probe a fully declared server that has no probe of its own.
     is_unprobed_server = not workload.is_partial and not any(probes.values()) and _is_named_server(workload)
-    is_hidden = any(container[key].is_unknown for container in containers for key in missing)
-    if missing and (is_hidden or not (workload.shows_all_containers or is_unprobed_server)):
+    has_unknown_probe = any(container[key].is_unknown for container in containers for key in missing)
+    may_have_unseen_sidecar_probe = bool(missing) and not (workload.shows_all_containers or is_unprobed_server)
+    if has_unknown_probe or may_have_unseen_sidecar_probe:
         return  # listing only the known probes would imply that the others don't exist
     for kind, probe in probes.items():
         if probe is not None:
@@ -89,13 +90,17 @@ def _state_probe(component: Component, kind: str, probe: Part) -> None:
 
 
 def _state_probe_target(probe: Statement, definition: Part, container: Part) -> None:
-    """Record how deep a liveness probe checks, and whether it uses the container's only port."""
+    """Record whether a liveness probe checks dependencies, and whether it competes with requests for a worker.
+
+    The first is inferred from its HTTP path, or from its command if its timeout is known. The second (`takes_slot`) is
+    assumed if it uses the container's only port.
+    """
     http_get = definition["httpGet"]
     ports = list(container["ports"].each())
     command = definition.at("exec", "command").each() if is_certain(definition["timeoutSeconds"]) else ()
     startup.state_probe_depth(probe, [(word.text() or "", word.origin) for word in (http_get["path"], *command)])
-    only_port = (ports[0]["name"].text(), ports[0]["containerPort"].text()) if len(ports) == 1 else ()
-    if http_get.is_mapping and http_get["port"].text() in only_port:
+    only_port_name_and_number = (ports[0]["name"].text(), ports[0]["containerPort"].text()) if len(ports) == 1 else ()
+    if http_get.is_mapping and http_get["port"].text() in only_port_name_and_number:
         probe.state("takes_slot", True, http_get.origin.noted("the probe uses the only port"))
 
 
@@ -116,6 +121,7 @@ class LimitRangeDefaults:
 
     def get(self, section: str, resource: str) -> Part | None:
         """Return the namespace's default for "requests" or "limits" of a resource such as "cpu", or None."""
+        # Kubernetes fills in a missing default from the other fields of the LimitRange, in this order.
         keys = ("defaultRequest", "default", "max", "min") if section == "requests" else ("default", "max")
         candidates = (limit[key][resource] for limit in self._ranges for key in keys if limit[key][resource])
         return next(candidates, None)
@@ -125,19 +131,23 @@ def _state_compute(component: Component, workload: Workload, defaults: LimitRang
     """Set the CPU and memory requests and limits of a pod, or `none` where the main container has none."""
     if not workload.shows_all_containers:
         return
-    main_has = {section: _state_sums(component, workload, section, defaults) for section in ("requests", "limits")}
+    main_has_requests = _state_sums(component, workload, "requests", defaults)
+    main_has_limits = _state_sums(component, workload, "limits", defaults)
+
+    # Memory settings belong to the main container, so `memory.limit` excludes sidecars, unlike the sums above.
     main_limit, origin = _container_resource(workload.main, "limits", "memory", defaults)
-    is_summed = workload.section == "services" and component.stated("scheduling.limits.memory") is not None
-    # Memory settings belong to the main container, so this limit excludes sidecars.
-    if main_limit is not None and (is_summed or (len(workload.containers) > 1 and component.stated("settings"))):
+    is_limited_service = workload.section == "services" and component.stated("scheduling.limits.memory") is not None
+    has_sidecars = len(workload.containers) > 1
+    if main_limit is not None and (is_limited_service or (has_sidecars and component.stated("settings"))):
         component.state("memory.limit", size(int(main_limit)), origin)
+
     absence_origin = workload.main.origin
     resources = workload.main["resources"]
     if resources.is_mapping and resources.origin.file.name != absence_origin.file.name:  # values or a patch give them
         absence_origin = resources.origin
-    if not main_has["limits"]:
+    if not main_has_limits:
         component.state("scheduling.limits", "none", absence_origin.noted("no limits"))
-        if not main_has["requests"]:
+        if not main_has_requests:  # with limits, Kubernetes would use those as the requests
             component.state("scheduling.requests", "none", absence_origin.noted("no requests"))
 
 
@@ -154,13 +164,13 @@ def _state_sums(component: Component, workload: Workload, section: str, defaults
         known = [(value, origin) for value, origin in per_container if value is not None]
         main_value, _ = _container_resource(workload.main, section, resource, defaults)
         written_value = workload.main["resources"][section][resource]
-        main_has_any = (
-            main_has_any or main_value is not None or not is_certain(written_value) or is_no_quantity(written_value)
-        )
+        # An unknown or malformed value still counts as set.
+        if main_value is not None or not is_certain(written_value) or is_no_quantity(written_value):
+            main_has_any = True
         if not known or len(known) < len(per_container):
             continue
         total = sum((value for value, _ in known), Decimal(0))
-        origin = known[0][1]
+        _, origin = known[0]
         if len(known) > 1:
             origin = origin.noted(f"total of {len(known)} containers")
         written: int | float | str = number(total) if resource == "cpu" else size(int(total))
@@ -193,12 +203,15 @@ def _state_placement(component: Component, workload: Workload) -> None:
     over_zones = [origin for _, key, origin in anti_affinities if key in ZONE_KEYS]
     over_zones += [origin for key, origin in spread if key in ZONE_KEYS]
     over_hosts = [origin for key, origin in spread if key in HOST_KEYS]
-    for strength in ("required", "preferred"):
-        for rule_strength, origin in on_hosts:
-            # Only use `preferred` if no unknown rule could be `required`.
-            is_strongest = strength == "required" or is_placement_certain(workload)
-            if rule_strength == strength and is_strongest and component.stated("scheduling.anti_affinity") is None:
-                component.state("scheduling.anti_affinity", strength, origin)
+    required = [origin for strength, origin in on_hosts if strength == "required"]
+    preferred = [origin for strength, origin in on_hosts if strength == "preferred"]
+
+    if on_hosts and component.stated("scheduling.anti_affinity") is None:
+        if required:
+            component.state("scheduling.anti_affinity", "required", required[0])
+        elif preferred and is_placement_certain(workload):  # an unknown rule could be `required`
+            component.state("scheduling.anti_affinity", "preferred", preferred[0])
+
     if over_zones:
         component.state("scheduling.spread", "zone", over_zones[0])
     elif not is_placement_certain(workload):

@@ -63,10 +63,15 @@ def program_of(workload: Workload, objects: Objects, directory: Directory) -> Pr
 
 
 def _image_expression(container: Part) -> ImageExpression:
-    """Return the template code that prints a container's image, with the place of the chart value that it shows."""
+    """Return an identity for a templated image, so that two unknown images can be recognised as the same.
+
+    It consists of the template's folder, its code, and the place of the chart value that it prints. It is empty if the
+    image isn't templated.
+    """
     image = container["image"]
     text = Value.of(image).text
-    if not container.is_mapping or not (UNKNOWN_TEXT in text or "$" in text) or "image" not in container.value:
+    is_templated = UNKNOWN_TEXT in text or "$" in text
+    if not container.is_mapping or not is_templated or "image" not in container.value:
         return ImageExpression()
     written = container.written_key("image")
     line = line_at(written)
@@ -157,9 +162,12 @@ def _command_words(command: Part, variables: dict[str, str]) -> tuple[Value, ...
 def environment_of(container: Part, namespace: str, objects: Objects) -> Environment:
     """Return the variables of a container, and what may hide further ones. The values of Secrets are unknown."""
     variables: dict[str, Value] = {}
-    hidden: Hidden = "nothing" if is_whole(container["env"]) and is_whole(container["envFrom"]) else "file"
+    # What may set further variables: "nothing", only a "secret", or an unread "file", which could set anything.
+    are_lists_complete = is_whole(container["env"]) and is_whole(container["envFrom"])
+    hidden: Hidden = "nothing" if are_lists_complete else "file"
     if container["envFrom"].is_unknown and container["env"].is_list and is_whole(container["env"]):
         hidden = "secret"  # a remote chart's values list the plain variables, so it can only add secret ones
+
     for source in container["envFrom"].each():
         is_secret = bool(source["secretRef"])
         reference = source["secretRef" if is_secret else "configMapRef"]
@@ -170,12 +178,15 @@ def environment_of(container: Part, namespace: str, objects: Objects) -> Environ
         for key, part in (*source_object.part["data"].items(), *source_object.part["stringData"].items()):
             value = Value(UNKNOWN_TEXT, source.origin) if is_secret else Value.of(part)
             variables[f"{source['prefix'].text() or ''}{key}"] = value
+
+    # `env` overrides `envFrom`, and its values may refer to earlier variables as `$(NAME)`.
     texts = {name: value.text for name, value in variables.items()}
     for variable in container["env"].each():
         name = variable["name"].text() or ""
         source = variable["valueFrom"]
         part = config_map_value(source["configMapKeyRef"], namespace, objects) if source else variable["value"]
-        texts[name] = UNKNOWN_TEXT if source and not part else expand_variables(Value.of(part).text, texts)
+        is_unresolved_reference = source and not part
+        texts[name] = UNKNOWN_TEXT if is_unresolved_reference else expand_variables(Value.of(part).text, texts)
         variables[name] = Value(texts[name], part.origin if part else variable.origin)
     return Environment(variables, hidden)
 
@@ -196,6 +207,7 @@ def mounts_of(workload: Workload, objects: Objects) -> Iterator[Mount]:
         if config_map is None:
             yield Mount(target, mount.with_value(UNKNOWN_TEXT), mount.origin)
             continue
+        # `items` selects and renames the ConfigMap's keys, and `subPath` mounts just one of the files.
         renamed = {entry["key"].text(): entry["path"].text() for entry in volume["configMap"]["items"].each()}
         for key, part in config_map.part["data"].items():
             name = renamed.get(key) if renamed else key

@@ -100,22 +100,24 @@ def _is_sentinel(main: Part) -> bool:
 
 
 def _technology_by_port(main: Part) -> ContainerTechnology | None:
-    """Return the technology that a container's port and names show together, or None."""
+    """Return the server that a well-known port suggests and a name confirms, such as 5432 and `postgres`, or None."""
     has_data = bool(_mounted_data_folders(main))
     names = (image_name(main), main["name"].text() or "", main["command"][0].text() or "")
     is_pooler = names_a_pooler(*names) or "odyssey" in names or _configures_a_pool(main)
+    # Poolers, exporters and admin tools use the server's port or name too, but don't mount its data folder.
     if not has_data and (is_pooler or _COMPANION_IMAGE.search(image_name(main))):
         return None
     for port in main["ports"].each():
         candidates = _PORTS.get(port["containerPort"].integer() or 0)
         if candidates is None:
             continue
-        words = " ".join(_name_hints(main, port)).lower()
-        if _STORE.search(main["name"].text() or "") and not any(word in words for word, _ in candidates):
+        hints = " ".join(_name_hints(main, port)).lower()
+        if _STORE.search(main["name"].text() or "") and not any(word in hints for word, _ in candidates):
             # The container is only named like a database, so assume the usual server for this port.
-            words = candidates[-1][0]
+            usual_server, _ = candidates[-1]
+            hints = usual_server
         for word, slug in candidates:
-            if word in words and (technology := of_slug(slug)) is not None:
+            if word in hints and (technology := of_slug(slug)) is not None:
                 origin = port["containerPort"].origin.noted(f"inferred from its port and the word `{word}`")
                 version = _version_built_on(slug, main)
                 return ContainerTechnology(

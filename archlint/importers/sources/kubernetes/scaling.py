@@ -93,8 +93,10 @@ class Scaling:
     """The autoscalers of an import, by the workload that each scales."""
 
     def __init__(self, objects: Objects, workloads: Sequence[Workload], strays: Strays[Workload], draft: Draft) -> None:
+        """Index the autoscalers by their target, and add notes on fixed, duplicate and mistargeted ones."""
         self._scalers: dict[tuple[str, str, str], Scaler] = {}
-        self._patched = {dropped.name_of_all for dropped, _ in objects.twice if dropped.spec["replicas"]}
+        self._replicas_set_elsewhere = {dropped.name_of_all for dropped, _ in objects.twice if dropped.spec["replicas"]}
+        """Objects that are defined twice, and whose ignored definition sets `replicas`."""
         self._uncertain_namespaces: set[str] = set()
         """Namespaces with an autoscaler whose target is unknown."""
         without_target: list[Object] = []
@@ -116,6 +118,8 @@ class Scaling:
             if (item.namespace, kind, name) not in workload_keys:
                 without_target.append(item)
         self.targets = {} if workload_keys else {key: self._scalers[key] for key in sorted(self._scalers)}
+        """If the files have no workloads at all, the autoscalers by target, which are then drafted in their place."""
+
         self._note_fixed_scalers(objects, draft)
         note_objects(
             draft,
@@ -124,7 +128,9 @@ class Scaling:
             "target the same workloads as other autoscalers, so archlint uses the lower minimum",
         )
         if workload_keys:
-            without_target = [item for item in without_target if not _state_stray(strays.autoscaler(item, self.of))]
+            without_target = [
+                item for item in without_target if not _report_on_intended_workload(strays.autoscaler(item, self.of))
+            ]
             note_objects(
                 draft,
                 without_target,
@@ -167,8 +173,8 @@ class Scaling:
             return None
         replicas = workload.item.spec["replicas"]
         if replicas.value is None:
-            if not workload.containers or workload.item.name_of_all in self._patched:  # another file has the number
-                return None
+            if not workload.containers or workload.item.name_of_all in self._replicas_set_elsewhere:
+                return None  # another file has the number
             if _has_custom_rollout_percentage(workload):
                 return None
             return ReplicaBounds(1, 1, workload.origin.noted("`replicas` defaults to 1"))
@@ -192,19 +198,23 @@ def state_scaling(versions: Sequence[Workload], scaling: Scaling) -> None:
     all_bounds = [bounds for version in versions if (bounds := scaling.bounds(version)) is not None]
     if len(all_bounds) < len(versions):
         return
-    origin = all_bounds[0].origin
-    at_most = all_bounds[0].at_most
+    min_origin = all_bounds[0].origin
+    max_origin = all_bounds[0].at_most
     if len(versions) > 1:
         note = "total of " + ", ".join(version.item.name for version in versions)
-        origin = origin.noted(note)
-        at_most = at_most and at_most.noted(note)
+        min_origin = min_origin.noted(note)
+        max_origin = max_origin and max_origin.noted(note)
     least = sum(bounds.least for bounds in all_bounds)
     most = None if any(bounds.most is None for bounds in all_bounds) else sum(bounds.most or 0 for bounds in all_bounds)
-    if least == most or first.section != "services":
-        first.at.state(INSTANCES, least, replace(origin, partner=at_most) if least == most else origin)
+    if least == most:
+        # An autoscaler's equal bounds must be changed together, so the origin points at both.
+        first.at.state(INSTANCES, least, replace(min_origin, partner=max_origin))
+    elif first.section != "services":  # only services have a range
+        first.at.state(INSTANCES, least, min_origin)
     else:
-        first.at.state(f"{INSTANCES}.min", least, origin)
-        first.at.state(f"{INSTANCES}.max", most, at_most or origin)
+        first.at.state(f"{INSTANCES}.min", least, min_origin)
+        first.at.state(f"{INSTANCES}.max", most, max_origin or min_origin)
+
     scaler = next((scaler for version in versions if (scaler := scaling.of(version) or _knative_scaler(version))), None)
     if scaler is not None and first.section == "services":
         state_autoscaling(first.at, scaler)
@@ -213,15 +223,19 @@ def state_scaling(versions: Sequence[Workload], scaling: Scaling) -> None:
 
 def _state_replicas_reset(versions: Sequence[Workload], scaling: Scaling) -> None:
     """Set `deploy.replicas` for a workload with both `replicas` and an autoscaler: each deploy resets its count."""
-    scaler = scaling.of(versions[0])
-    if len(versions) > 1 or scaler is None or versions[0].is_partial:
+    workload = versions[0]
+    scaler = scaling.of(workload)
+    if len(versions) > 1 or scaler is None or workload.is_partial:
         return
-    replicas = versions[0].item.spec["replicas"]
+    replicas = workload.item.spec["replicas"]
     count = replicas.integer()
-    if count is not None and (count > 0 or (count == 0 and scaler.wakes)):
-        # Point at the template's line, because removing only the value would print the chart's default.
-        line = versions[0].item.spec.written_key("replicas")
-        versions[0].at.state("deploy.replicas", count, line.also_at(replicas.origin))
+    if count is None or count < 0:
+        return
+    if count == 0 and not scaler.wakes:
+        return  # `replicas: 0` switches a HorizontalPodAutoscaler off
+    # Point at the template's line, because removing only the value would print the chart's default.
+    line = workload.item.spec.written_key("replicas")
+    workload.at.state("deploy.replicas", count, line.also_at(replicas.origin))
 
 
 def state_autoscaling(component: Component, scaler: Scaler) -> None:
@@ -238,16 +252,21 @@ def _scalers(objects: Objects) -> Iterator[tuple[Object, Scaler]]:
         spec = item.spec
         minimum = spec["minReplicas"]
         maximum = spec["maxReplicas"]
-        bounds = (_count(minimum, 1), _count(maximum, None))
+        least = _count(minimum, default=1)
+        most = _count(maximum, default=None)
         metrics = tuple(_metrics(spec))
-        yield item, Scaler(*bounds, item.origin, *_bound_origins(item, minimum, maximum), metrics, wakes=False)
+        min_origin, max_origin = _bound_origins(item, minimum, maximum)
+        # Unlike KEDA, it doesn't start a workload that has no replicas.
+        yield item, Scaler(least, most, item.origin, min_origin, max_origin, metrics, wakes=False)
     for item in objects.of(SCALED_OBJECT):
         spec = item.spec
         minimum = spec["minReplicaCount"]
         maximum = spec["maxReplicaCount"]
         # KEDA's defaults are 0 and 100 replicas.
-        bounds = _count(minimum, 0), _count(maximum, 100)
-        yield item, Scaler(*bounds, item.origin, *_bound_origins(item, minimum, maximum), tuple(_triggers(spec)))
+        least = _count(minimum, default=0)
+        most = _count(maximum, default=100)
+        min_origin, max_origin = _bound_origins(item, minimum, maximum)
+        yield item, Scaler(least, most, item.origin, min_origin, max_origin, tuple(_triggers(spec)))
 
 
 def _bound_origins(scaler: Object, least: Part, most: Part) -> tuple[Origin, Origin]:
@@ -285,7 +304,14 @@ def _knative_scaler(workload: Workload) -> Scaler | None:
     origin = declared_bound.origin if declared_bound else workload.origin.noted("Knative scales it to zero")
     concurrency = workload.pod["containerConcurrency"]
     metrics = (Metric("concurrency", None, concurrency.origin),) if concurrency.integer() else ()
-    return Scaler(_count(min_scale, 0), max_replicas, origin, origin, max_scale.origin.also_at(origin), metrics)
+    return Scaler(
+        least=_count(min_scale, default=0),
+        most=max_replicas,
+        origin=origin,
+        at_least=origin,
+        at_most=max_scale.origin.also_at(origin),
+        metrics=metrics,
+    )
 
 
 def _metrics(spec: Part) -> Iterator[Metric]:
@@ -350,7 +376,7 @@ def state_budgets(
     """
     covered: set[Workload] = set()
     unmatched: list[Object] = []
-    seen: set[tuple[object, ...]] = set()
+    seen_selectors: set[tuple[object, ...]] = set()
     for budget in objects.of("PodDisruptionBudget"):
         if (part := _share_above_100(budget)) is not None:
             message = (
@@ -365,20 +391,23 @@ def state_budgets(
         if not selected and is_certain(budget.spec["selector"]):
             unmatched.append(budget)
         key = budget.namespace, selector.key if selector is not None else None
-        if key in seen:  # the first budget with this selector wins
+        if key in seen_selectors:  # the first budget with this selector wins
             continue
-        seen.add(key)
+        seen_selectors.add(key)
         for workload in selected:
+            # Several versions of a workload share one component, which the first version represents.
             first = workload.follows or workload
             state_budget(first.at, budget)
             covered.add(first)
     _state_no_budget(
         [workload for workload in workloads if workload.follows is None and workload not in covered], objects
     )
+
+    # A budget that selects nothing is reported on the workload that it was probably meant for, or else in a note.
     unexplained = []
     for budget in unmatched:
         stray = strays.budget(budget, _budget_selector(budget), _has_no_budget)
-        if not _state_stray(stray):
+        if not _report_on_intended_workload(stray):
             unexplained.append(budget)
     if unexplained:
         _note_unmatched_budgets(unexplained, draft)
@@ -389,7 +418,7 @@ def _has_no_budget(workload: Workload) -> bool:
     return bool(workload.at.stated("scheduling.disruption_budget") == "none")
 
 
-def _state_stray(stray: tuple[Workload, NoEffect] | None) -> bool:
+def _report_on_intended_workload(stray: tuple[Workload, NoEffect] | None) -> bool:
     """Report a mistargeted autoscaler or budget on the workload it was meant for. Return False if `stray` is None."""
     if stray is None:
         return False
@@ -406,11 +435,11 @@ def _state_no_budget(workloads: Sequence[Workload], objects: Objects) -> None:
     selectors = Selectors((namespace, selector) for namespace, selector in budgets if selector)
     for workload in workloads:
         labels = workload.pod_labels
-        serves = workload.section != "jobs" and (workload.kind in SCALED or workload.kind == "Pod")
-        is_sure = all(
+        is_long_running = workload.section != "jobs" and (workload.kind in SCALED or workload.kind == "Pod")
+        is_selection_known = all(
             is_certain(selector) and is_certain(labels) for selector in selectors.possible(workload.namespace, labels)
         )
-        if serves and is_sure and not workload.is_partial:
+        if is_long_running and is_selection_known and not workload.is_partial:
             origin = workload.origin.noted("no PodDisruptionBudget selects it")
             workload.at.state("scheduling.disruption_budget", "none", origin)
 

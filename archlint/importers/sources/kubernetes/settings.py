@@ -68,6 +68,7 @@ def state_shared_heap(workload: Workload, objects: Objects) -> None:
     # A ConfigMap may also have the options of other programs.
     server_variables = [name for name in variables if name.startswith(("ES_", "ELASTICSEARCH_", "OPENSEARCH_"))]
     state_memory(workload.at, (), {name: (variables[name].text, variables[name].origin) for name in server_variables})
+    # The heap may also be set in mounted `jvm.options` files. A string source is a path without content.
     mounts = sorted(mounts_of(workload, objects), key=lambda mount: mount.target)
     files = [mount.source for mount in mounts if is_jvm_options(mount.target) and not isinstance(mount.source, str)]
     state_heap_from_files(workload.at, [(file.text() or "", file.origin) for file in files])
@@ -88,13 +89,15 @@ def _config_files_in_command(workload: Workload) -> list[str]:
 
 def _reads_an_unseen_file(workload: Workload, objects: Objects) -> bool:
     """Return whether the workload reads a configuration file from a Secret, or from a ConfigMap that is elsewhere."""
-    mounts = mounts_of(workload, objects)
-    targets = tuple(
-        mount.target for mount in mounts if not (isinstance(mount.source, str) or Value.of(mount.source).is_known)
-    )
-    return any(map(is_configuration, targets)) or any(
-        path.startswith(targets) for path in _config_files_in_command(workload)
-    )
+    unseen_paths = []
+    for mount in mounts_of(workload, objects):
+        # A mount's source is either a path in the repository or the file's content.
+        is_unseen = not isinstance(mount.source, str) and not Value.of(mount.source).is_known
+        if is_unseen:
+            unseen_paths.append(mount.target)
+    if any(map(is_configuration, unseen_paths)):
+        return True
+    return any(path.startswith(tuple(unseen_paths)) for path in _config_files_in_command(workload))
 
 
 def _settings_from_files(slug: str, workload: Workload, objects: Objects) -> Iterator[Setting]:
@@ -106,6 +109,7 @@ def _settings_from_files(slug: str, workload: Workload, objects: Objects) -> Ite
         for mount in mounts
         if mount.target in named_paths or ("conf.d/" in mount.target and is_configuration(mount.target))
     )
+    # A source that is a string is only a path, without content to read.
     files = [
         mount.source for mount in sorted(loaded, key=lambda mount: mount.target) if not isinstance(mount.source, str)
     ]

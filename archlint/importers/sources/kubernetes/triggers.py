@@ -31,33 +31,39 @@ def state_consumers(objects: Objects, workloads: Sequence[Workload], directory: 
         workload = workloads_by_key.get(key)
         if workload is None or workload.section != "services":
             continue
-        for trigger in scaled_object.spec["triggers"].each():
-            metadata = trigger["metadata"]
-            queue = metadata[_QUEUE_NAME_KEYS.get(trigger["type"].text() or "", "")]
-            name = as_name(queue.text() or "")
-            broker_names = (
-                directory.component(host, scaled_object.namespace)
-                for host in _broker_hosts(metadata, workload, objects)
-            )
-            broker = draft.find(next((host for host in broker_names if host is not None), ""))
-            group = metadata["consumerGroup"]
-            declared = [link for link in links_from(workload.at, "consumes", draft) if link.topic == name]
-            if name and broker is not None and broker.section == "brokers":
-                broker.topic(name, queue.origin)
-                consumed = workload.at.item("consumes", f"{broker.name}/{name}", queue.origin)
-                consumed.state("group", group.text(), group.origin)
-            elif name and len(declared) == 1:
-                settings_of(declared[0], queue.origin, draft).state("group", group.text(), group.origin)
-            elif TRIGGERS.get(trigger_type := trigger["type"].text() or "") == "queue":
-                problem = f"'{workload.name}' scales on a queue ({trigger_type}) that wasn't imported"
-                message = f"{problem}. Declare the queue under `consumes` in a manifest"
-                subjects = [workload.name, trigger_type]
-                draft.note(message, trigger.origin, kind="undrafted-queue", subjects=subjects, label=trigger_type)
         triggers = list(scaled_object.spec["triggers"].each())
+        for trigger in triggers:
+            _state_consumer(trigger, workload, objects, directory, draft)
         if triggers and all(map(_stops_at_partitions, triggers)):
             workload.at.entry(
                 "settings", "allowIdleConsumers", False, triggers[0].origin.noted("standard KEDA behaviour")
             )
+
+
+def _state_consumer(trigger: Part, workload: Workload, objects: Objects, directory: Directory, draft: Draft) -> None:
+    """Record that a workload consumes the queue of a KEDA trigger, or add a note if the queue can't be found."""
+    metadata = trigger["metadata"]
+    trigger_type = trigger["type"].text() or ""
+    queue = metadata[_QUEUE_NAME_KEYS.get(trigger_type, "")]
+    topic = as_name(queue.text() or "")
+    group = metadata["consumerGroup"]
+
+    hosts = _broker_hosts(metadata, workload, objects)
+    broker_names = (directory.component(host, workload.namespace) for host in hosts)
+    broker = draft.find(next((name for name in broker_names if name is not None), ""))
+    declared = [link for link in links_from(workload.at, "consumes", draft) if link.topic == topic]
+
+    if topic and broker is not None and broker.section == "brokers":
+        broker.topic(topic, queue.origin)
+        consumed = workload.at.item("consumes", f"{broker.name}/{topic}", queue.origin)
+        consumed.state("group", group.text(), group.origin)
+    elif topic and len(declared) == 1:  # the broker isn't in the files, but the manifest declares this consumer
+        settings_of(declared[0], queue.origin, draft).state("group", group.text(), group.origin)
+    elif TRIGGERS.get(trigger_type) == "queue":
+        problem = f"'{workload.name}' scales on a queue ({trigger_type}) that wasn't imported"
+        message = f"{problem}. Declare the queue under `consumes` in a manifest"
+        subjects = [workload.name, trigger_type]
+        draft.note(message, trigger.origin, kind="undrafted-queue", subjects=subjects, label=trigger_type)
 
 
 def _stops_at_partitions(trigger: Part) -> bool:

@@ -22,16 +22,17 @@ def state_unselected(
         return
     workloads = workloads_of(objects)
     unsure = []
-    operated = {item.namespace for item in objects.of(*filter(may_start_pods, objects.kinds))}
+    operator_namespaces = {item.namespace for item in objects.of(*filter(may_start_pods, objects.kinds))}
+    # Pods may also be in a manifest that the draft is added to, or in skipped templates and duplicates.
     is_all_read &= draft.is_whole and not objects.templates and not objects.twice
     for service in services:
         namespace_workloads = [workload for workload in workloads if workload.namespace == service.namespace]
         # If its folder has no workload, its pods are probably in another repository.
-        is_alone = all(_folder(workload.item) != _folder(service) for workload in namespace_workloads)
+        is_alone_in_folder = all(_folder(workload.item) != _folder(service) for workload in namespace_workloads)
         if (
             is_all_read
-            and not is_alone
-            and service.namespace not in operated
+            and not is_alone_in_folder
+            and service.namespace not in operator_namespaces
             and not any(_may_match(service, workload) for workload in namespace_workloads)
         ):
             _draft_service_without_pods(service, directory, draft)
@@ -47,16 +48,17 @@ def _folder(item: Object) -> str:
 
 def _may_match(service: Object, workload: Workload) -> bool:
     """Return whether a Service may select the workload's pods once they run."""
-    # Pods get labels later: those of a job get its name, and members of a cluster their role.
     selector = texts_of(service.spec["selector"])
     labels = workload.labels
-    if any(labels.get(key, value) != value for key, value in selector.items()):
+    has_conflicting_label = any(labels.get(key, value) != value for key, value in selector.items())
+    if has_conflicting_label:
         return False
     if workload.section == "jobs" and workload.item.name in selector.values():
-        return True
+        return True  # a job's pods get its name as a label when they start
     if not labels:
-        return True
+        return True  # there is nothing to rule a match out
     if workload.kind == "StatefulSet" or workload.is_store:
+        # Members of a cluster get labels such as their role later, so a partial match is enough.
         return any(key in labels for key in selector)
     return all(key in labels for key in selector)
 

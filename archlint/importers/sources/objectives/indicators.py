@@ -66,17 +66,23 @@ Indicator = Availability | Latency | Unclassified
 
 
 def classify_events(queries: str, name: str, description: str = "", *, counts_good: bool = False) -> Indicator:
-    """Classify an indicator whose queries count the bad events, or with `counts_good` the good ones."""
+    """Classify an indicator whose queries count the bad events, or with `counts_good` the good ones.
+
+    A threshold in the queries makes it a latency. Without one, signs of time or of another measure leave it
+    unclassified. Otherwise it is an availability if its name says so, or if it counts failures.
+    """
     name_words = _words(name)
-    limits = [
+    thresholds = [
         *_bucket_limits(queries),
         *(_latency_limit(float(bound), queries) for bound in _FRACTION.findall(queries)),
     ]
-    if limits:
-        distinct = set(limits)
-        return limits[0] if len(distinct) == 1 else Unclassified("its indicator has several thresholds")
+    if thresholds:
+        distinct = set(thresholds)
+        return thresholds[0] if len(distinct) == 1 else Unclassified("its indicator has several thresholds")
+
     # Ignore names such as `duration_seconds_count`, which count all requests regardless of their latency.
-    query_words = _words(_COUNTER.sub(" ", re.sub(_STRING, lambda text: _outcome_or_time_word(text[0]), queries)))
+    without_label_values = re.sub(_STRING, lambda text: _outcome_or_time_word(text[0]), queries)
+    query_words = _words(_COUNTER.sub(" ", without_label_values))
     is_named_availability = bool(name_words & _AVAILABILITY_WORDS)
     subject_words = query_words if is_named_availability else query_words | _words(description)
     if (
@@ -86,6 +92,7 @@ def classify_events(queries: str, name: str, description: str = "", *, counts_go
         or _compares_with_limit(queries)
     ):
         return Unclassified("its indicator measures latency or another metric with an unknown threshold")
+
     # If the bad events are successful requests, and nothing is subtracted, they aren't failures.
     is_of_successes = not counts_good and "-" not in re.sub(_STRING, "", queries) and _selects_only_successes(queries)
     mentions_outcome = (name_words | query_words) & _OUTCOME_WORDS
@@ -101,7 +108,9 @@ def classify_threshold(query: str, limit: float) -> Indicator:
     quantile = _QUANTILE.search(query)
     if not isinstance(indicator, Latency):
         return indicator
-    if re.search(r"[*/]|_sum\b|\bavg", re.sub(_STRING, "", query)):
+    without_strings = re.sub(_STRING, "", query)
+    is_scaled_or_averaged = re.search(r"[*/]|_sum\b|\bavg", without_strings)
+    if is_scaled_or_averaged:
         return Unclassified("its threshold applies to an average or to a value in another unit")
     return Latency(indicator.seconds, float(quantile[1]) if quantile else None)
 
@@ -134,7 +143,8 @@ def _finite_bounds(pattern: str) -> list[float] | None:
     """Return the finite numbers that an `le` value or pattern matches, or None if it is not just numbers."""
     # A pattern may match both spellings of a bound: `1|1.0`, `1(\.0)?`, `1([.]0)?`.
     unescaped = pattern.replace("\\", "").replace("[.]", ".").strip("^$")
-    texts = re.sub(r"\((?:\?:)?\.0\+?\)\?|\(\|\.0\)|\(\.0\|\)", "", unescaped).strip("()").split("|")
+    optional_point_zero = r"\((?:\?:)?\.0\+?\)\?|\(\|\.0\)|\(\.0\|\)"  # `(.0)?`, `(|.0)` or `(.0|)`
+    texts = re.sub(optional_point_zero, "", unescaped).strip("()").split("|")
     finite = [text for text in texts if text.lstrip("+").lower() != "inf"]
     return [float(text) for text in finite] if all(map(_NUMBER.fullmatch, finite)) else None
 
@@ -161,10 +171,13 @@ def _compares_with_limit(queries: str) -> bool:
 
 def _selects_only_successes(queries: str) -> bool:
     """Return whether the queries filter by status, and every such filter selects successes, as in `code=~"2.."`."""
-    outcomes = [(operator, text[1:-1]) for operator, text in _OUTCOME.findall(queries)]
-    return bool(outcomes) and all(
-        operator[0] == "=" and all(map(_SUCCESS.fullmatch, text.strip("()").split("|"))) for operator, text in outcomes
-    )
+    status_filters = _OUTCOME.findall(queries)
+    for operator, quoted_pattern in status_filters:
+        is_negated = operator.startswith("!")
+        statuses = quoted_pattern[1:-1].strip("()").split("|")
+        if is_negated or not all(map(_SUCCESS.fullmatch, statuses)):
+            return False
+    return bool(status_filters)
 
 
 def _outcome_or_time_word(text: str) -> str:

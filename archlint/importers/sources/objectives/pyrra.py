@@ -33,11 +33,12 @@ def draft_from(sources: Sources, draft: Draft) -> None:
 def _draft_objective(part: Part, draft: Draft) -> None:
     spec = part["spec"]
     name = part.at("metadata", "name")
+    # `indicator` has a single key, such as `ratio` or `latency`.
     kind = next(spec["indicator"].values(), spec["indicator"])
-    total = kind.at("total", "metric").text() or kind["metric"].text() or ""
-    labelled = part.at("metadata", "labels", "pyrra.dev/service").text()
-    selected = _SERVICE.search(total)
-    service = labelled or (selected[1] if selected else name.text() or "")
+    total_query = kind.at("total", "metric").text() or kind["metric"].text() or ""
+    service_label = part.at("metadata", "labels", "pyrra.dev/service").text()
+    service_in_query = _SERVICE.search(total_query)
+    service = service_label or (service_in_query[1] if service_in_query else name.text() or "")
     flow = flow_of(draft, service, name.text() or "", name.origin)
     if flow is None:
         return
@@ -53,6 +54,7 @@ def _classify_indicator(kind: Part, name: str, description: str) -> Indicator:
     if str(kind.name).startswith("latency"):
         return classify_events(kind.at("success", "metric").text() or "", "latency")
     if kind.name == "ratio":
+        # The classifier goes by words, so add `errors` to tell it that this metric counts failures.
         return classify_events(f"errors({kind.at('errors', 'metric').text() or ''})", name, description)
     return classify_events(kind["metric"].text() or "", name, description, counts_good=True)
 

@@ -67,9 +67,16 @@ def program_of(
     values = {name: Value.of(part) if part else Value(UNKNOWN_TEXT, part.origin) for name, part in variables.items()}
     words = by_shell(Value.of(command)) if command else None
     # Each of these platforms has further secrets that no file names.
-    environment = Environment(values, "secret")
+    environment = Environment(values, hidden="secret")
     return Program(
-        component.name, component.origin, image.text() or "", None, words, environment, build, resolve=hosts.get
+        component.name,
+        component.origin,
+        image.text() or "",
+        entrypoint=None,
+        command=words,
+        environment=environment,
+        build=build,
+        resolve=hosts.get,
     )
 
 
@@ -102,6 +109,7 @@ def connect(component: Component, variables: Mapping[str, Part], hosts: Mapping[
         target = draft.find(name)
         if target is None or target is component:
             continue
+        # No request waits for telemetry or for an operator's tool.
         is_optional = is_optional or name in draft.tools
         if target.section == "brokers" or component.section != "services":
             component.depend(name, origin, required=False if is_optional else None)
@@ -113,6 +121,7 @@ def _addressed_components(
     variables: Mapping[str, Part], hosts: Mapping[str, str]
 ) -> Iterator[tuple[str, Origin, bool]]:
     """Yield the name and origin of each component whose address is in a variable, and whether it is telemetry."""
+    # Telemetry comes last, so that a real call to the same component is drafted first.
     for key, value in sorted(variables.items(), key=lambda pair: is_telemetry(pair[0])):
         for address in configured_addresses(key, value.text() or ""):
             host = address.host.lower()

@@ -81,6 +81,7 @@ def expand(repository: Repository) -> Iterator[SourceFile]:
             repository.skip(
                 Gap(path, FORM, "it starts no instances", "run archlint on the output of `cf create-app-manifest`")
             )
+        # The deploy strategy is an option of `cf push` in the CI pipelines, so pass it on as an extra key.
         if strategy := repository.pipelines.strategy_of_push():
             filled = merged(filled, placed({_STRATEGY: strategy}, filled.origin))
         yield ExpandedFile(manifests[path].file, [filled])
@@ -94,8 +95,9 @@ def _may_be_a_manifest(repository: Repository, path: str) -> bool:
 
 def _application_names(path: str, manifest: Part) -> tuple[str, ...]:
     """Return the names of a manifest's applications. The path replaces a name that is missing or has a variable."""
-    names = (application["name"].text() or "((" for application in manifest["applications"].each())
-    return tuple(path if "((" in name else name for name in names)
+    names = (application["name"].text() for application in manifest["applications"].each())
+    # A variable is written as `((name))`.
+    return tuple(path if not name or "((" in name else name for name in names)
 
 
 def _with_inherited(repository: Repository, path: str, manifest: Part) -> Part:
@@ -117,6 +119,7 @@ def _variables_for(repository: Repository, path: str, manifest: Part) -> dict[st
     used = set(_VARIABLE.findall(manifest.file.text))
     folder = posixpath.dirname(path)
     by_file = _variable_files(repository, used) if used else {}
+    # A file qualifies if it sets over half as many of them as the best file. Those in the manifest's folder win.
     half_of_best = max(map(len, by_file.values()), default=0) / 2
     fitting = [vars_path for vars_path, values in by_file.items() if len(values) > half_of_best]
     near = [vars_path for vars_path in fitting if vars_path.startswith(f"{folder}/")]
@@ -131,8 +134,10 @@ def _variable_files(repository: Repository, used: set[str]) -> dict[str, dict[st
     by_file = {}
     for path in repository.named("*.yml", "*.yaml"):
         words = {word for segment in path.split("/") for word in words_of(segment)}
-        has_fitting_name = words & {"vars", "variables"} or any(map(kind_of, words))
-        if not has_fitting_name or repository.purpose_of(path):
+        names_variables_or_environment = words & {"vars", "variables"} or any(map(kind_of, words))
+        if not names_variables_or_environment:
+            continue
+        if repository.purpose_of(path):  # such as tests or examples, which deploy nothing
             continue
         values = {key: part for document in repository.documents(path) for key, part in document.items()}
         is_manifest = "applications" in values
@@ -182,6 +187,7 @@ def _processes(application: Part) -> dict[str, Part]:
 
 
 def draft_from(sources: Sources, draft: Draft) -> None:
+    """Draft a component for each running process, then its calls to other routes and its bound services."""
     from_var_files = _variables_in(sources.opened.open(Path(name)) for name in sources.inventory.choice.var_files)
     manifests = [
         part if isinstance(file, ExpandedFile) else _fill_variables(part, from_var_files)
@@ -189,7 +195,7 @@ def draft_from(sources: Sources, draft: Draft) -> None:
         for part in filter(_is_manifest, file.documents)
     ]
     applications = [application for manifest in manifests for application in _applications(manifest)]
-    hosts: dict[str, str] = {}
+    component_by_host: dict[str, str] = {}
     running: list[tuple[Component, Part]] = []
     for application in applications:
         name = as_name(application["name"].text() or "") or "app"
@@ -198,24 +204,29 @@ def draft_from(sources: Sources, draft: Draft) -> None:
             if process["instances"].integer() != 0:
                 component = _draft_process(name, type, process, application, draft)
                 running.append((component, application))
-                image = application.at("docker", "image")
-                variables = dict(application["env"].items())
-                build = None if image else Build(application["path"].text() or "", application.origin, "")
-                draft.production.programs.append(
-                    program_of(component, build, image, process["command"], variables, hosts)
-                )
-        hosts |= dict.fromkeys(filter(None, map(_host_of, application["routes"].each())), name)
+                _record_program(component, application, process, component_by_host, draft)
+        component_by_host |= dict.fromkeys(filter(None, map(_host_of, application["routes"].each())), name)
     for component, application in running:
         # An application's own address is there to build links, so it isn't a call.
         own_hosts = set(map(_host_of, application["routes"].each()))
         connect(
             component,
             dict(application["env"].items()),
-            {host: hosts[host] for host in hosts if host not in own_hosts},
+            {host: component_by_host[host] for host in component_by_host if host not in own_hosts},
             draft,
         )
         for service in as_list(application["services"]):
             _draft_bound_service(component, service["name"] if service.is_mapping else service, sources, draft)
+
+
+def _record_program(
+    component: Component, application: Part, process: Part, hosts: dict[str, str], draft: Draft
+) -> None:
+    """Record what a process runs: the application's Docker image, or else its source folder."""
+    image = application.at("docker", "image")
+    variables = dict(application["env"].items())
+    build = None if image else Build(application["path"].text() or "", application.origin, dockerfile="")
+    draft.production.programs.append(program_of(component, build, image, process["command"], variables, hosts))
 
 
 def _host_of(route: Part) -> str:

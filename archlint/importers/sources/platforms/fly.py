@@ -63,7 +63,8 @@ def expand(repository: Repository) -> Iterator[SourceFile]:
 
 
 def draft_from(sources: Sources, draft: Draft) -> None:
-    hosts: dict[str, str] = {}
+    """Draft a component for each process group, then the calls that the addresses in their variables show."""
+    component_by_host: dict[str, str] = {}
     running: list[tuple[Component, Part]] = []
     for config in (part for file in sources.files for part in file.documents):
         app = as_name(config["app"].text() or posixpath.basename(posixpath.dirname(config.file.name))) or "app"
@@ -71,25 +72,22 @@ def draft_from(sources: Sources, draft: Draft) -> None:
         groups = dict(config["processes"].items()) or {"app": config["app"] or config}
         for group, definition in groups.items():
             name = as_name(f"{app}-{group}") if len(groups) > 1 else app
-            component = component_of(draft, name, config.at("build", "image"), definition.origin)
             services = _sections_for_group([config["http_service"], *as_list(config["services"])], group)
-            _state_services(component, services, draft)
-            _state_machines(component, config, group)
-            state_command(component, config["processes"][group], dict(config["env"].items()))
+            component = component_of(draft, name, config.at("build", "image"), definition.origin)
+            _state_process_group(component, config, group, services, component_by_host, draft)
             running.append((component, config))
-            image = config.at("build", "image")
-            command = config.at("processes", group)
-            build = None if image else Build(".", config.origin, config.at("build", "dockerfile").text())
-            program = program_of(component, build, image, command, dict(config["env"].items()), hosts)
-            draft.production.programs.append(replace(program, ports=_ports(services), volumes=_folders(config, group)))
-            hosts[f"{group}.process.{app}.internal".lower()] = name
+            # Each group has its own address. The application's addresses lead to the group that takes requests.
+            component_by_host[f"{group}.process.{app}.internal".lower()] = name
             if services or len(groups) == 1:
-                hosts |= {f"{app}.{domain}".lower(): name for domain in _DOMAINS}
+                component_by_host |= {f"{app}.{domain}".lower(): name for domain in _DOMAINS}
     for component, config in running:
         # An application's own public address is there to build links, so it isn't a call.
         own_host = f"{config['app'].text()}.fly.dev"
         connect(
-            component, dict(config["env"].items()), {host: hosts[host] for host in hosts if host != own_host}, draft
+            component,
+            dict(config["env"].items()),
+            {host: component_by_host[host] for host in component_by_host if host != own_host},
+            draft,
         )
     if uncounted := [component for component, _ in running if component.stated(INSTANCES) is None]:
         draft.note(
@@ -97,6 +95,22 @@ def draft_from(sources: Sources, draft: Draft) -> None:
             "Get the count with `fly scale show` and set `replicas` in a manifest",
             uncounted[0].origin,
         )
+
+
+def _state_process_group(
+    component: Component, config: Part, group: str, services: list[Part], hosts: dict[str, str], draft: Draft
+) -> None:
+    """Record the services, machines, start command and program of one process group."""
+    _state_services(component, services, draft)
+    _state_machines(component, config, group)
+    command = config.at("processes", group)
+    variables = dict(config["env"].items())
+    state_command(component, command, variables)
+
+    image = config.at("build", "image")
+    build = None if image else Build(".", config.origin, config.at("build", "dockerfile").text())
+    program = program_of(component, build, image, command, variables, hosts)
+    draft.production.programs.append(replace(program, ports=_ports(services), volumes=_folders(config, group)))
 
 
 def _sections_for_group(sections: list[Part], group: str) -> list[Part]:
@@ -180,7 +194,10 @@ IMPORTER = Importer(
 
 
 def _state_platform_if_capped(component: Component, timeout: Part) -> None:
-    """Name Fly.io as the technology if it rejects the `kill_timeout`. Otherwise the application's is more useful."""
+    """Set the technology to Fly.io if `kill_timeout` exceeds Fly.io's maximum, so that the limit gets checked.
+
+    Otherwise leave the field for the application's own technology, which is more useful.
+    """
     from archlint.analysis.limits.configured_values import exceeds_a_cap
     from archlint.knowledge.catalogue import Catalogue
 

@@ -64,15 +64,11 @@ def expand(repository: Repository) -> Iterator[SourceFile]:
     bases = {path: part for path, part in bases.items() if _is_base(repository, path, part)}
     destinations = {path: _destinations(repository, path) for path in bases}
     repository.claim((*bases, *(path for paths in destinations.values() for path in paths)))
+
     configs: dict[Application, tuple[str | None, Part]] = {}
     # If a service has two configurations, prefer the one with destinations. The other is a sample for self-hosting.
     for path in sorted(repository.select(bases, FORM), key=lambda path: not destinations[path]):
-        config: Part | None = bases[path]
-        needs_destination = bases[path]["require_destination"].flag() or not bases[path]["servers"]
-        chosen = repository.choose(destinations[path], or_any=needs_destination)
-        if chosen is not None:
-            overrides = _read_config(repository, chosen)
-            config = overrides and merged(bases[path], overrides)
+        chosen, config = _with_production_destination(repository, bases[path], destinations[path])
         if config is None or not (config["servers"] or config["accessories"]):
             repository.skip(
                 Gap(chosen or path, FORM, "its production servers are unknown", "choose a destination with `--env`")
@@ -80,11 +76,26 @@ def expand(repository: Repository) -> Iterator[SourceFile]:
         else:
             hosts = {host for _, role in _roles(config) for host in _host_names(role)}
             configs[Application(path, FORM, config["service"].text() or path, hosts)] = chosen, config
+
     for application in repository.keep(configs):
         chosen, config = configs[application]
         for layer in filter(None, (application.path, chosen)):
             repository.deploys(layer, FORM)
         yield ExpandedFile(bases[application.path].file, [config])
+
+
+def _with_production_destination(
+    repository: Repository, base: Part, destinations: list[str]
+) -> tuple[str | None, Part | None]:
+    """Return the path of production's `deploy.*.yml`, if any, and the base configuration merged with that file."""
+    needs_destination = base["require_destination"].flag() or not base["servers"]
+    chosen = repository.choose(destinations, or_any=needs_destination)
+    if chosen is None:
+        return None, base
+    overrides = _read_config(repository, chosen)
+    if not overrides:  # the file is empty or invalid, so there is no usable configuration
+        return chosen, overrides
+    return chosen, merged(base, overrides)
 
 
 def _is_base(repository: Repository, path: str, base: Part) -> bool:
@@ -127,21 +138,26 @@ def _host_entries(role: Part) -> list[Part]:
 
 def _host_names(role: Part) -> list[str]:
     """Return the host names of a role. A host that ERB computes is `UNKNOWN_TEXT`."""
-    # A host with tags is a mapping.
-    return [next(iter(dict(entry.items())), entry.text() or UNKNOWN_TEXT) for entry in _host_entries(role)]
+    names = []
+    for entry in _host_entries(role):
+        # A host with tags is written as the mapping `{host: tags}`.
+        keys = [key for key, _ in entry.items()]
+        names.append(keys[0] if keys else entry.text() or UNKNOWN_TEXT)
+    return names
 
 
 def _hosts_of_accessory(accessory: Part, config: Part) -> list[str]:
+    """Return the hosts that an accessory lists, or else the servers that have one of its roles or tags."""
     if declared_hosts := accessory.first("host", "hosts"):
         return _host_names(declared_hosts)
     roles = {item.text() for item in as_list(accessory.first("role", "roles"))}
     tags = {item.text() for item in as_list(accessory.first("tag", "tags"))}
-    hosts = [
-        host
-        for name, role in _roles(config)
-        for host, item in zip(_host_names(role), _host_entries(role), strict=True)
-        if name in roles or any(tag.text() in tags for value in item.values() for tag in as_list(value))
-    ]
+    hosts = []
+    for name, role in _roles(config):
+        for host, entry in zip(_host_names(role), _host_entries(role), strict=True):
+            host_tags = (tag.text() for value in entry.values() for tag in as_list(value))
+            if name in roles or not tags.isdisjoint(host_tags):
+                hosts.append(host)
     return list(dict.fromkeys(hosts))
 
 
@@ -158,29 +174,31 @@ def _variables(*environments: Part) -> dict[str, Part]:
 
 
 def draft_from(sources: Sources, draft: Draft) -> None:
+    """Draft each Kamal configuration: its accessories, such as databases, and then the roles that use them."""
     for config in (part for file in sources.files for part in _documents(file) if _is_configuration(part)):
         service = as_name(config["service"].text() or "") or "app"
         record_settings(draft, service, config)
         _skip_computed_hosts(config, sources)
-        hosts: dict[str, str] = {}
+        component_by_host: dict[str, str] = {}
         accessories = {
-            _draft_accessory(config, as_name(f"{service}-{key}"), section, hosts, draft): section
+            _draft_accessory(config, as_name(f"{service}-{key}"), section, component_by_host, draft): section
             for key, section in config["accessories"].items()
         }
         for accessory, section in accessories.items():
-            connect(accessory, _variables(section["env"]), hosts, draft)
+            connect(accessory, _variables(section["env"]), component_by_host, draft)
             state_command(accessory, section["cmd"], _variables(section["env"]))
             if accessory.section in _HOLDS_DATA:
-                draft.production.programs.append(_program_of_store(accessory, section, hosts))
+                draft.production.programs.append(_program_of_store(accessory, section, component_by_host))
         for key, role in _roles(config):
             component = _draft_role(config, as_name(f"{service}-{key}"), key, role, draft)
             variables = _variables(config["env"], role["env"] if role.is_mapping else role.with_value(None))
-            connect(component, variables, hosts, draft)
+            connect(component, variables, component_by_host, draft)
             state_command(component, role["cmd"], variables)
             builder = config["builder"]
+            # The build context is relative to the project root, one folder above `config/deploy.yml`.
             build = Build(f"../{builder['context'].text() or ''}", config.origin, builder["dockerfile"].text())
             draft.production.programs.append(
-                program_of(component, build, config["image"], role["cmd"], variables, hosts)
+                program_of(component, build, config["image"], role["cmd"], variables, component_by_host)
             )
             for accessory, section in accessories.items():
                 _draft_use_of_accessory(component, variables, accessory, section, draft)
@@ -197,11 +215,14 @@ def _skip_computed_hosts(config: Part, sources: Sources) -> None:
 def _draft_role(config: Part, name: str, key: str, role: Part, draft: Draft) -> Component:
     """Draft a role as a service, an entry if it is behind the proxy, and return it."""
     component = draft.component("services", name, role.origin)
-    _state_hosts(component, _host_names(role), (role["hosts"] or role) if role.is_mapping else role, draft)
+    # A role is either a plain list of hosts, or a mapping with `hosts` and options.
+    host_list = (role["hosts"] or role) if role.is_mapping else role
+    _state_hosts(component, _host_names(role), host_list, draft)
     section = role if role.is_mapping else role.with_value(None)
     _state_options(component, section)
     proxy = section.first("proxy", "traefik")
     is_primary = key == (config["primary_role"].text() or "web")
+    # The primary role is behind the proxy unless it opts out. Other roles must opt in.
     if proxy.flag() is not False and (proxy or is_primary):
         draft.entries.setdefault(name, (proxy or config["proxy"] or role).origin)
         state_duration(component, "deploy.drain", config["drain_timeout"])
@@ -264,7 +285,12 @@ def _mounts(accessory: Part) -> list[Part]:
 
 
 def _program_of_store(store: Component, section: Part, hosts: dict[str, str]) -> Program:
-    program = program_of(store, None, section["image"], section["cmd"], _variables(section["env"]), hosts)
+    """Return the program of a datastore accessory, with the container paths of its volumes."""
+    variables = _variables(section["env"])
+    program = program_of(
+        store, build=None, image=section["image"], command=section["cmd"], variables=variables, hosts=hosts
+    )
+    # A mount is `source:path`, a bare path, or a mapping with the path under `remote`.
     folders = ((mount["remote"] or mount).text() or UNKNOWN_TEXT for mount in _mounts(section))
     return replace(program, volumes=tuple(folder.partition(":")[2] or folder for folder in folders))
 
@@ -284,11 +310,12 @@ def _draft_use_of_accessory(
     """Draft that a role depends on an accessory that holds data, or calls one that a variable is named after."""
     if role.holds("calls", accessory.name) or role.holds("depends_on", accessory.name) or accessory.name in draft.tools:
         return
-    # Addresses are mostly secrets, so only the names of variables can show a use.
+    # Addresses are mostly secrets, so only a variable's name can show a use: `SEARCH_URL` for `search`.
     name_words = words_of_name(str(section.name))
-    addresses = ([*name_words, word] for word in ("url", "host", "endpoint"))
+    address_variable_names = ([*name_words, word] for word in ("url", "host", "endpoint"))
     variable = next(
-        (part for words in addresses for key, part in variables.items() if words_of_name(key) == words), None
+        (part for words in address_variable_names for key, part in variables.items() if words_of_name(key) == words),
+        None,
     )
     if accessory.section in _HOLDS_DATA and "backup" not in name_words:
         role.depend(accessory.name, section.origin.noted("one of the application's datastores"))

@@ -24,7 +24,7 @@ from archlint.production.programs import Build, Environment, Program, Value, by_
 FORM = "Procfile"
 _NAMES = ("Procfile.production", "Procfile.prod", "Procfile")
 """The first that a folder has is read."""
-_PROCESS = re.compile(r"^([A-Za-z0-9][\w-]{0,80}):[ \t]{0,80}([^\s#][^\r\n]*)", re.MULTILINE)
+_PROCESS = re.compile(r"^(?P<name>[A-Za-z0-9][\w-]{0,80}):[ \t]{0,80}(?P<command>[^\s#][^\r\n]*)", re.MULTILINE)
 _NO_SERVICE = word_set("process that is no service")
 
 
@@ -33,8 +33,8 @@ def recognises(file: SourceFile) -> bool:
 
 
 def _processes(file: SourceFile) -> dict[str, re.Match[str]]:
-    """Return the matched line of each process that is a service, by name. Group 2 is the command."""
-    return {line[1]: line for line in _PROCESS.finditer(file.text) if line[1].lower() not in _NO_SERVICE}
+    """Return the matched line of each process that is a service, by name."""
+    return {line["name"]: line for line in _PROCESS.finditer(file.text) if line["name"].lower() not in _NO_SERVICE}
 
 
 def choose(repository: Repository, files: Mapping[str, SourceFile], draft: Draft) -> Iterator[SourceFile]:
@@ -46,7 +46,7 @@ def choose(repository: Repository, files: Mapping[str, SourceFile], draft: Draft
         Procfile(
             path,
             FORM,
-            commands={name: line[2] for name, line in _processes(files[path]).items()},
+            commands={name: line["command"] for name, line in _processes(files[path]).items()},
             is_drafted=not _undeployed_processes(files[path], repository, draft),
         )
         for _, path in sorted(by_folder.items())
@@ -66,7 +66,7 @@ def _undeployed_processes(file: SourceFile, repository: Repository, draft: Draft
         return _processes(file)
     if _may_have_a_worker(services, draft):
         return {}
-    return {name: line for name, line in _processes(file).items() if name != "web" and _runs_jobs(line[2])}
+    return {name: line for name, line in _processes(file).items() if name != "web" and _runs_jobs(line["command"])}
 
 
 def _may_have_a_worker(services: set[str], draft: Draft) -> bool:
@@ -94,6 +94,7 @@ def _runs_jobs(command: str) -> bool:
     """Return whether a command starts the worker of a known job library."""
     from archlint.knowledge.libraries.building import languages
 
+    # A library's start command may have `*` for any word, so that one always counts as present.
     words = {"*", *map(posixpath.basename, command.split())}
     workers = (library for language in languages().values() for library in language.libraries if library.runs_jobs)
     return any(words.issuperset(start.split()) for library in workers for start in library.commands)
@@ -121,7 +122,8 @@ def draft_from(sources: Sources, draft: Draft) -> None:
     for file, processes in processes_by_file.items():
         folder = posixpath.dirname(sources.path_of(file))
         for process, line in processes.items():
-            if not RELOADING.search(line[2]):
+            # A command that reloads on file changes is for development.
+            if not RELOADING.search(line["command"]):
                 is_ambiguous = len(sources.files) > 1 or draft.find(process) is not None
                 name = as_name(f"{folder or 'app'}-{process}" if is_ambiguous else process)
                 _draft_process(name, line, file, draft)
@@ -135,17 +137,18 @@ def _processes_to_draft(file: SourceFile, sources: Sources, draft: Draft) -> dic
     if file not in sources.named:
         for repository in sources.searched:
             path = repository.path_of(file)
+            # Only filter where archlint picks production's files itself, and no configuration says that this deploys.
             if repository.chooses and repository.holds(path) and not repository.lies_in_stated(path):
                 return _undeployed_processes(file, repository, draft)
     return _processes(file)
 
 
 def _draft_process(name: str, line: re.Match[str], file: SourceFile, draft: Draft) -> None:
-    """Draft a Procfile line as a service. The groups of `line` are the process name and its command."""
-    origin = Origin(file, *line.span(1))
-    command = Value(line[2], Origin(file, line.start(2), line.start(2)))
+    """Draft a Procfile line as a service."""
+    origin = Origin(file, *line.span("name"))
+    command = Value(line["command"], Origin(file, line.start("command"), line.start("command")))
     service = draft.component("services", name, origin)
-    if line[1] == "web":
+    if line["name"] == "web":
         draft.entries.setdefault(name, origin)
     else:
         draft.workers.add(name)

@@ -60,20 +60,25 @@ class _Kiali:
                     self._component_name(node), node.part.origin, "externals" if _is_external(node) else "services"
                 )
         for edge in self._edges:
-            source, target = (edge[end].text() or "" for end in ("source", "target"))
-            if source in self._nodes and source not in backends:
-                called = dict.fromkeys(
-                    self._component_name(self._nodes[workload_id])
-                    for workload_id in backends.get(target, [target])
-                    if workload_id in self._nodes
-                )
-                for name in called:
-                    self._add_call(self._component_name(self._nodes[source]), name, edge, is_only=len(called) == 1)
-            if target in self._waypoints and source in self._nodes:
-                self._add_calls_through_waypoint(self._nodes[source], edge)
+            self._add_calls_of_edge(edge, backends)
         for pair, requests in self._requests.items():
             self._graph.calls[pair].note = f"{rate(round(requests, 2))} over {duration(self._seconds)}"
         self._add_mean_loads(backends)
+
+    def _add_calls_of_edge(self, edge: Part, backends: Mapping[str, list[str]]) -> None:
+        """Add the calls of one edge. `backends` maps each service node to the workloads that get its calls."""
+        source = edge["source"].text() or ""
+        target = edge["target"].text() or ""
+        if source not in self._nodes:
+            return
+        caller = self._nodes[source]
+        if source not in backends:  # a service node only passes traffic on
+            target_ids = backends.get(target, [target])
+            callees = dict.fromkeys(self._component_name(self._nodes[id]) for id in target_ids if id in self._nodes)
+            for callee in callees:
+                self._add_call(self._component_name(caller), callee, edge, is_only=len(callees) == 1)
+        if target in self._waypoints:
+            self._add_calls_through_waypoint(caller, edge)
 
     # -- nodes
 
@@ -129,6 +134,7 @@ class _Kiali:
         """Add a call to each host that a waypoint answered for on this edge."""
         for response in edge["traffic"]["responses"].values():
             for host in (key for key, _ in response["hosts"].items()):
+                # A host is `name.namespace.svc...:port`. A bare name is in the caller's namespace.
                 name, _, rest = host.partition(":")[0].partition(".")
                 namespace = rest.split(".")[0] or caller.where
                 called = self._component_names.get((name, namespace))
@@ -155,9 +161,9 @@ class _Kiali:
 
 
 def _read_node(attributes: Part, kind: str) -> Node | None:
-    name = next(
-        (text for key in ("app", "service", "workload") if (text := attributes[key].text()) not in _UNKNOWN), None
-    )
+    """Return a graph node, named after its app, service or workload, or None if all three are unknown."""
+    names = (attributes[key].text() for key in ("app", "service", "workload"))
+    name = next((text for text in names if text not in _UNKNOWN), None)
     if name is None:
         return None
     entry = attributes["isServiceEntry"]
@@ -165,7 +171,11 @@ def _read_node(attributes: Part, kind: str) -> Node | None:
     host = next(iter(hosts), name if kind == "service" else None)
     namespace = attributes["namespace"].text() or ""
     return Node(
-        name, namespace if namespace not in _UNKNOWN else "", attributes, kind in ("service", "aggregate"), host
+        name,
+        where=namespace if namespace not in _UNKNOWN else "",
+        part=attributes,
+        is_service=kind in ("service", "aggregate"),
+        host=host,
     )
 
 

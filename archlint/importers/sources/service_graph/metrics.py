@@ -67,7 +67,9 @@ def is_exposition(file: SourceFile) -> bool:
 
 def series_in_exposition(file: SourceFile) -> Iterator[Series]:
     for match in _SERIES.finditer(file.text):
-        yield Series(dict(_LABEL.findall(match[1])), _parse_number(match[2]), Origin(file, match.start(), match.end()))
+        labels = dict(_LABEL.findall(match[1]))
+        value = _parse_number(match[2])
+        yield Series(labels, value, Origin(file, match.start(), match.end()))
 
 
 def is_query_response(part: Part) -> bool:
@@ -83,7 +85,10 @@ def is_query_response(part: Part) -> bool:
 
 def _result_list(part: Part) -> Part:
     """Return the series of a vector or matrix response, or else an empty part."""
-    return part["data"]["result"] if part["data"]["resultType"].text() in ("vector", "matrix") else part["data"]["none"]
+    data = part["data"]
+    if data["resultType"].text() in ("vector", "matrix"):
+        return data["result"]
+    return data["none"]  # a key that doesn't exist gives an empty part
 
 
 def series_in_response(part: Part) -> Iterator[Series]:
@@ -131,7 +136,9 @@ def read_series(series: Iterable[Series], graph: ObservedGraph, draft: Draft) ->
     for counter in series:
         ends = counter.ends
         if ends is None:
-            incomplete += counter.has_ends
+            # A series without any caller or callee label is another metric, not an incomplete one.
+            if counter.has_ends:
+                incomplete += 1
         elif counter.value:
             _add_call(counter, *ends, graph)
     if incomplete:

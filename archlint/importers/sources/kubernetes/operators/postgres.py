@@ -108,7 +108,8 @@ def _state_cloudnativepg(resource: Resource, component: Component, around: Draft
     state_resources(component, spec["resources"])
     _state_synchronous(component, spec)
     _state_backup(resource, component)
-    if not resource.parts and not spec["replica"]:
+    scheduled_backups = resource.parts
+    if not scheduled_backups and not spec["replica"]:
         state_no_backup(resource, component, around, spec["backup"], spec["plugins"])
     _state_placement(resource, component)
     source = spec["replica"]["source"]
@@ -169,15 +170,16 @@ def _state_placement(resource: Resource, component: Component) -> None:
     budget = resource.spec["enablePDB"]
     key = affinity["topologyKey"]
     kind = affinity["podAntiAffinityType"]
-    if "zone" in (key.text() or "") and affinity["enablePodAntiAffinity"].flag() is not False:
+    has_anti_affinity = affinity["enablePodAntiAffinity"].flag() is not False  # it is on by default
+    if has_anti_affinity and "zone" in (key.text() or ""):
         component.state("scheduling.spread", "zone", key.origin)
-    elif kind.text() in ("required", "preferred") and affinity["enablePodAntiAffinity"].flag() is not False:
+    elif has_anti_affinity and kind.text() in ("required", "preferred"):
         component.state("scheduling.anti_affinity", kind.text(), kind.origin)
     if component.stated("scheduling") is None:
         return
     default = resource.origin.noted("CloudNativePG's default")
     placed = component.stated("scheduling.spread") or component.stated("scheduling.anti_affinity")
-    if not placed and is_certain(affinity) and affinity["enablePodAntiAffinity"].flag() is not False:
+    if not placed and is_certain(affinity) and has_anti_affinity:
         component.state("scheduling.anti_affinity", "preferred", default)
     if budget.flag() is not False and is_certain(budget) and (count(resource.spec["instances"]) or 0) > 1:
         component.state("scheduling.disruption_budget.max_unavailable", 1, default)

@@ -41,7 +41,10 @@ _CLEANUP = {"delete": "delete", "compact": "compact"} | dict.fromkeys(
 
 
 def resources_of(objects: Objects) -> Iterator[Resource]:
-    """Yield a component for each Kafka cluster, its ZooKeeper, and each Connect, bridge and MirrorMaker."""
+    """Yield a component for each Kafka cluster, its ZooKeeper, and each Connect, bridge and MirrorMaker.
+
+    Each comes with the names of the Services that Strimzi creates for it. False means that one isn't read-only.
+    """
     pools: dict[tuple[str, str], list[Object]] = {}
     for pool in objects.of(POOL):
         pools.setdefault((pool.namespace, pool.label(_CLUSTER) or ""), []).append(pool)
@@ -70,7 +73,8 @@ def _state_kafka(resource: Resource, component: Component, around: DraftContext)
     slug = technology("kafka", kafka["version"].text())
     component.state("technology", slug, version.origin if version else resource.origin)
     _state_mode(resource, component, around)
-    if resource.parts:
+    has_node_pools = bool(resource.parts)
+    if has_node_pools:
         _state_pools(resource, component)
     else:
         component.state("instances", count(kafka["replicas"]), kafka["replicas"].origin)
@@ -225,7 +229,7 @@ def _state_client(resource: Resource, component: Component, around: DraftContext
     """Set the instances and memory of a Kafka Connect or bridge, and its dependency on the cluster."""
     component.state("instances", count(resource.spec["replicas"], 1), resource.spec["replicas"].origin)
     state_memory(component, resource.spec["resources"])
-    _depend_on_cluster(resource, component, resource.spec["bootstrapServers"], None, around)
+    _depend_on_cluster(resource, component, resource.spec["bootstrapServers"], alias=None, around=around)
 
 
 def _state_mirror(resource: Resource, component: Component, around: DraftContext) -> None:
