@@ -196,13 +196,15 @@ def lint(
     settings_of = uniform_settings(checks, profile)
     if before is None:
         return check_sources([source], request, settings_of, registry)
+    # The text includes files of a base revision, so check it as a change from that revision.
     manifest = f"{_FOLDER}/archlint.yaml"
     old_source = Source(source.name, before.content(manifest)) if before.is_file(manifest) else source
-    sides = (replace(request, tree=before, before=None, allow_empty=True), [old_source]), (request, [source])
-    difference = _InMemoryDifference(
-        before, tree, changed=_changed_files(before, tree) if may_cite_code(source) else ()
-    )
-    return compare(difference, *sides, partial(check_side, settings_of, registry), settings_of).after.report
+    base = (replace(request, tree=before, before=None, allow_empty=True), [old_source])
+    head = (request, [source])
+    changed = _changed_files(before, tree) if may_cite_code(source) else ()
+    difference = _InMemoryDifference(before, tree, changed=changed)
+    comparison = compare(difference, base, head, partial(check_side, settings_of, registry), settings_of)
+    return comparison.after.report
 
 
 def _changed_files(before: Tree, after: Tree) -> tuple[str, ...]:
@@ -233,6 +235,7 @@ def _split_off_files(source: Source) -> tuple[Source, Tree, Tree | None]:
     manifest, *rest = _NEXT_FILE.split(source.content)
     if not rest:
         return source, DISK, None
+    # The split gives three items per file: its name, the ", before" marker or None, and its content.
     files = list(zip(rest[::3], rest[1::3], rest[2::3], strict=True))
     new_files = {name: content for name, is_old, content in files if not is_old}
     old_files = {name: content for name, is_old, content in files if is_old}
@@ -279,8 +282,10 @@ def passes(code: str, text: str, registry: Registry | None = None) -> None:
     if all(rule.definition.code != code for rule in report.rules):
         raise Mismatch(f"unknown check {code}")
     messages = [f"{finding.path}: {finding.message}" for finding in report.findings if finding.code == code]
-    if messages or (unevaluated := _not_evaluated_note(code, report)):
-        raise Mismatch(f"{code} reports {'; '.join(messages)}" if messages else f"{code} is {unevaluated}")
+    if messages:
+        raise Mismatch(f"{code} reports {'; '.join(messages)}")
+    if unevaluated := _not_evaluated_note(code, report):
+        raise Mismatch(f"{code} is {unevaluated}")
 
 
 def whole(text: str) -> str:
@@ -402,7 +407,8 @@ def examples_fail(check: Check | ManifestError, registry: Registry | None = None
         if errors:
             yield f"`{heading}:` is not a valid manifest: {errors}"
         fired = any(finding.code == check.code for finding in report.findings)
-        if should_fire and not fired:  # an absence that the standard profile asks about
+        # The standard profile only asks about some unset safeguards, which the strict profile reports.
+        if should_fire and not fired:
             strict = lint(text, registry=registry, profile="strict")
             fired = any(finding.code == check.code and not finding.unproven for finding in strict.findings)
         if should_fire != fired:

@@ -29,7 +29,9 @@ class Verdict:
 
     def sentences(self, counts: str = "") -> list[str]:
         """Return the verdict, such as "Failed: 2 errors.", and the sentences that qualify it."""
-        verdict = as_sentence(": ".join(filter(None, (self.status, self.cause or counts))))
+        detail = self.cause or counts
+        verdict = as_sentence(": ".join(filter(None, (self.status, detail))))
+        # A cause takes the place of the counts, which then get a sentence of their own.
         qualifier = as_sentence(counts) if self.cause else self.remark
         return [verdict, qualifier] if qualifier else [verdict]
 

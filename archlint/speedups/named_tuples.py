@@ -17,6 +17,7 @@ class _Methods:
 
     def _replace(self: Any, /, **changes: Any) -> Any:
         """Return a copy of the tuple with the given fields changed."""
+        # For each field, `changes.pop(name, current_value)` picks the value. Only unknown names remain afterwards.
         changed = self._make(map(changes.pop, self._fields, self))
         if changes:
             raise ValueError(f"{type(self).__name__} has no field {', '.join(changes)}")
@@ -48,8 +49,11 @@ def _build_tuple_class(name: str, namespace: dict[str, Any]) -> type:
     """Return a named tuple class with the fields, defaults and methods of a class body."""
     fields = tuple(annotations_of(namespace))
     defaults = {field: namespace.pop(field) for field in fields if field in namespace}
-    if without_default := [field for field in fields[len(fields) - len(defaults) :] if field not in defaults]:
+    last_fields = fields[len(fields) - len(defaults) :]
+    without_default = [field for field in last_fields if field not in defaults]
+    if without_default:
         raise TypeError(f"{name}: {without_default[0]} has no default, but follows a field that has one")
+    # Compiling a `namedtuple` is slow, so reuse one of the same length, and rename its constructor's parameters.
     template = _template_class(len(fields))
     code = template.__new__.__code__.replace(co_varnames=("_cls", *fields), co_qualname=f"{name}.__new__")
     members = {

@@ -138,7 +138,9 @@ def _pop_declared_fields(namespace: dict[str, Any]) -> dict[str, _Field]:
     """Return the fields that a class body declares, and remove their defaults from the namespace."""
     declared: dict[str, _Field] = {}
     for name, annotation in annotations_of(namespace).items():
-        if "ClassVar" not in (text := str(annotation)) or not text.partition("[")[0].endswith("ClassVar"):
+        text = str(annotation)
+        is_class_variable = "ClassVar" in text and text.partition("[")[0].endswith("ClassVar")
+        if not is_class_variable:
             # An entry in `__slots__` replaces the default.
             default = namespace.pop(name, _MISSING)
             declared[name] = default if isinstance(default, _Field) else _Field(default)
@@ -216,7 +218,7 @@ def _add_comparisons(namespace: dict[str, Any], fields: dict[str, _Field], froze
 def _hash_method(values: Callable[[Any], Any], fields: dict[str, _Field]) -> Callable[[Any], int]:
     """Return a `__hash__` that hashes the tuple of the compared fields."""
     names = [name for name, declared in fields.items() if declared.compare]
-    if len(names) == 1:
+    if len(names) == 1:  # the same result as below, but it saves a Python call
         get_value = attrgetter(*names)
         return lambda self: hash((get_value(self),))
     return lambda self: hash(values(self))

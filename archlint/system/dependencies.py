@@ -21,7 +21,11 @@ _RECOVERY = frozenset({"failover_to", "failover_controller"})
 
 
 def join(source: Component, targets: tuple[Component, ...], kind: str, item: Element) -> None:
-    """Add the dependency edge from `source` to `targets` that `item` causes; add nothing if `targets` is empty."""
+    """Add the dependency edge from `source` to `targets` that `item` causes; add nothing if `targets` is empty.
+
+    The kind of item decides whether the edge is `hard`, which means that the source can't work without a target. This
+    also adds edges to a call's networks, and records a cache's backing store or a store's replica.
+    """
     if not targets:
         return
     phase = "runtime"
@@ -78,7 +82,8 @@ def _read_replicas(store: Component) -> tuple[Component, ...]:
     """Return the separate stores that get the reads which ask for the replicas of this store."""
     if not store.replicas or (getattr(store.spec, "nodes", None) or 1) == 1:
         return store.replicas
-    # The store's own nodes can answer too. A copy that is called by its name, or takes over, has another purpose.
+    # A multi-node store can serve replica reads itself. So leave out separate replicas with incoming edges, which
+    # exist to be called directly or as failover targets.
     return tuple(replica for replica in store.replicas if not replica.incoming)
 
 

@@ -81,9 +81,11 @@ def _follow_in_both(manifest: _Side, draft: _Side, steps: Path) -> Iterator[Matc
         if isinstance(step, int):
             draft = draft.step(step)
             index = _index_of_same_item(manifest.data, draft.data)
-            if index is None and not (isinstance(manifest.data, dict) and is_twin(manifest.data, draft.data)):
+            if index is not None:
+                manifest = manifest.step(index)
+            # The manifest may write a single item as a mapping. Then it is already at that item.
+            elif not (isinstance(manifest.data, dict) and is_twin(manifest.data, draft.data)):
                 return
-            manifest = manifest if index is None else manifest.step(index)
             continue
         draft = draft.step(step)
         manifest = manifest.step(step)

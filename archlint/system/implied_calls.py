@@ -21,8 +21,10 @@ def ways_in(entry: Component) -> dict[Flow, Call]:
     for flow in entry.entered_by:
         if flow.through:
             flows_by_networks.setdefault(flow.through, []).append(flow)
+    if not flows_by_networks:
+        return {}
     # A real call through the same networks has more detail, so it replaces the synthetic call.
-    for edge in entry.incoming if flows_by_networks else ():
+    for edge in entry.incoming:
         if isinstance(edge.item, Call):
             flows_by_networks.pop(edge.item.through, None)
     return dict(_entry_call(entry, flows) for flows in flows_by_networks.values())
@@ -59,7 +61,9 @@ def to_fallbacks(call: Call) -> Iterator[Call]:
     spec = call.spec
     for position, (fallback, target) in enumerate(zip(call.fallback_steps, call.fallbacks, strict=True)):
         if target is not None and fallback.timeout not in (None, NONE, 0):
-            path = (*call.path, "fallback", *(("then", position - 1) if position else ()))
+            path: tuple[str | int, ...] = (*call.path, "fallback")
+            if position > 0:  # later fallbacks are listed under the first one's `then`
+                path = (*path, "then", position - 1)
             inherited = {name: getattr(spec, name) for name in ("only_in", "per_request", "parallel")}
             fallback_call = Call(
                 call.caller, path, _call_spec(target, timeout=fallback.timeout, **inherited), call.operation
@@ -141,6 +145,7 @@ def at_start(caller: Caller) -> Iterator[Call]:
 
 def _call_spec(target: Component, **values: Any) -> Any:
     """Return the spec of a call to `target`. `values` are already canonical, and are not validated again."""
+    # Parse a minimal call to get all defaults, then overwrite its fields.
     spec = section_reader("CallSpec")({"to": "target"})
     spec.__dict__.update(values, to=target.name)
     return spec

@@ -101,9 +101,12 @@ class _Linker:
         return places(self.system)
 
     @cached_property
-    def _general_hints(self) -> dict[bool, str]:
-        """Return the hints for an unknown name, keyed by whether the name is that of a topic."""
-        return {is_topic: fix_for_unknown(self.system, is_topic=is_topic) for is_topic in (False, True)}
+    def _general_hints(self) -> dict[str, str]:
+        """Return the hints for an unknown component and an unknown topic."""
+        return {
+            "component": fix_for_unknown(self.system, is_topic=False),
+            "topic": fix_for_unknown(self.system, is_topic=True),
+        }
 
     def component(self, path: Path, reference: str | None, *, topic: bool = False) -> Component | None:
         """Return the component that a reference names. For an unknown name, record a problem and return None."""
@@ -112,7 +115,9 @@ class _Linker:
         target = self.directory.find(self.system, reference, topic=topic)
         if isinstance(target, Unresolved):
             is_topic = topic or reference.partition("/")[0] in self.system.brokers
-            hint = target.hint or (self._fix_for_topic(path, reference) if is_topic else self._general_hints[False])
+            hint = target.hint or (
+                self._fix_for_topic(path, reference) if is_topic else self._general_hints["component"]
+            )
             correction = correction_of_topic(self.system, path, reference) if topic else None
             self.problems.append(
                 Problem("MAN004", target.message, path, hint=hint, known=target.known, correction=correction)
@@ -127,11 +132,18 @@ class _Linker:
             return target
         if (topic := only_topic(target)) and self._may_name_broker(path, topic):
             return topic
-        if target.spec is not None:
+        if target.spec is not None:  # a placeholder for something outside this run may well be a topic
             message = f"'{reference}' is a {target.kind}, not a topic; expected `broker/topic`"
             hint = self._fix_for_topic(path, str(reference))
             self.problems.append(Problem(code="MAN004", message=message, path=path, hint=hint))
         return None
+
+    def _source_broker(self, path: Path) -> str:
+        """Return the name of the broker of the topic or `consumes` entry that contains the field at `path`."""
+        is_on_topic = path[0] == "brokers"  # as in ("brokers", BROKER, "topics", ...)
+        source = path[1] if is_on_topic else value_at(self.system.document.data, (*path[:-1], "from"))
+        broker, _, _ = str(source).partition("/")
+        return broker
 
     def _may_name_broker(self, path: Path, topic: Topic) -> bool:
         """Return whether the field at `path` may name this topic by its broker alone."""
@@ -141,16 +153,16 @@ class _Linker:
         if path[-1] != "dead_letter":
             return True
         # A dead letter queue can't be the topic that its messages come from.
-        source = path[1] if path[0] == "brokers" else value_at(self.system.document.data, (*path[:-1], "from"))
-        return len(topic.broker.topics) == 1 and str(source).partition("/")[0] != topic.broker.name
+        return len(topic.broker.topics) == 1 and self._source_broker(path) != topic.broker.name
 
     def _fix_for_topic(self, path: Path, reference: str) -> str:
         """Return the hint for an unknown topic: what to write in the manifest."""
-        # A dead letter queue is most likely on the broker of its messages.
-        source = path[1] if path[0] == "brokers" else value_at(self.system.document.data, (*path[:-1], "from"))
-        has_budget = self.directory.comparisons > 0
-        fix = fix_for_topic(self.system, reference, str(source).partition("/")[0]) if has_budget else None
-        return fix or self._general_hints[True]
+        fix = None
+        may_search_similar_names = self.directory.comparisons > 0
+        if may_search_similar_names:
+            # A dead letter queue is most likely on the broker of its messages.
+            fix = fix_for_topic(self.system, reference, near=self._source_broker(path))
+        return fix or self._general_hints["topic"]
 
     def present(self, path: Path, reference: str) -> Component:
         """Return the component that a reference names.
@@ -176,6 +188,7 @@ class _Linker:
         call.through = self.components((*call.path, "through"), spec.through)
         if isinstance(call.target, Network):
             _lead_to_backend(call, call.target)
+        # Unless `through` is set, calls to external systems leave through the caller's NAT gateway.
         if not call.through and spec.through is None and all(isinstance(target, External) for target in call.targets):
             call.through = self._nat_gateway_of(call.caller)
         join(call.caller, call.targets, "call", call)
@@ -237,6 +250,11 @@ class _Linker:
         join(depends.owner, depends.targets, "depends_on", depends)
 
     def link_flow(self, flow: Flow) -> None:
+        """Resolve the flow's entry and networks.
+
+        An entry that is a broker with one topic means that topic. A network with one backend means that backend, and is
+        added to `through`.
+        """
         entry = self.component((*flow.path, "entry"), flow.spec.entry)
         flow.through = self.components((*flow.path, "through"), flow.spec.through)
         if entry is not None:
@@ -337,8 +355,11 @@ class _Linker:
         """Record a problem unless `owner` names one declared team or several."""
         # Several teams may own a component together. A check says whether that is wise.
         teams = self.system.teams
-        names = [] if owner is None or owner in teams else [name.strip() for name in re.split(_TEAM_SEPARATOR, owner)]
-        if len(names) < 2 or not all(name in teams for name in names):
+        if owner is None or owner in teams:
+            return
+        names = [name.strip() for name in re.split(_TEAM_SEPARATOR, owner)]
+        names_several_teams = len(names) >= 2 and all(name in teams for name in names)
+        if not names_several_teams:
             self._check_name(path, owner, teams, "team")
 
     def _check_zones(self, path: Path, stated_zones: Any, known: Mapping[str, Any]) -> None:
@@ -395,8 +416,10 @@ def _lead_to_backend(call: Call, network: Network) -> None:
 def zone_names(system: System) -> list[str]:
     """Return the zones of the topology, in order. A region without zones counts as one zone."""
     topology = system.manifest.topology
+    if topology is None:
+        return []
     names: list[str] = []
-    for region, spec in (topology.regions or {}).items() if topology is not None else ():
+    for region, spec in (topology.regions or {}).items():
         zones = list(spec.zones) if spec is not None and spec.zones else []
         names.extend(zones or [region])
     return names

@@ -60,6 +60,7 @@ def mentions(system: System) -> Iterator[Mention]:
         first_attributes = [ATTRIBUTES.get(steps[0], steps[0]) for steps in routes]
         for component in getattr(system, section).values():
             for first, steps in zip(first_attributes, routes, strict=True):
+                # Most of these fields aren't set, so test the first step before walking the path.
                 if getattr(component.spec, first, None) is not None:
                     for path, reference in _references_at(component.spec, steps, component.path):
                         yield Mention(path, reference)
@@ -69,6 +70,11 @@ def mentions(system: System) -> Iterator[Mention]:
                     operation, ["publishes", "reconciliation", "against"], path
                 ):
                     yield Mention(field_path, reference)
+    yield from _mentions_in_other_sections(system)
+
+
+def _mentions_in_other_sections(system: System) -> Iterator[Mention]:
+    """Yield the references in the entries of other sections. Some may name a place, such as a zone."""
     for table, may_be_place in ((_SECTION_FIELDS, False), (_FIELDS_THAT_ACCEPT_PLACES, True)):
         for section, fields in table.items():
             for path, spec in section_entries(section, getattr(system.manifest, section)):

@@ -58,12 +58,13 @@ class Directory:
         if head in self.systems:
             component = self.systems[head].components.get(rest)
             return component if component is not None else self._not_in_other_system(system, reference)
-        if head in self.unread:
+        if head in self.unread:  # a system whose manifest is invalid, so at most its names are known
             names = self.unread[head]
             is_known = names is None or rest in names
             return outside(system, reference) if is_known else self._unresolved(system, reference)
         if head in system.brokers or (topic and "/" not in rest):
             return self._unresolved(system, reference)
+        # Otherwise, the prefix names a system that isn't part of this run.
         self.absent.add(head)
         return outside(system, reference)
 
@@ -159,15 +160,10 @@ def fix_for_topic(system: System, reference: str, near: str) -> str | None:
 
     head, _, name = reference.partition("/")
     if head in system.caches or head in system.datastores:
-        from archlint.manifest.text.writing import flow  # only for a suggestion
-
-        topic = name or "default"
-        technology = system.caches[head].spec.technology if head in system.caches else None
-        fields = {"technology": technology} if technology else {}
-        line = flow({f"{head}-queues": {**fields, "runs_on": [head], "topics": {topic: {}}}})[1:-1]
-        return f"Declare the queue as a broker by adding `{line}` under `brokers`, then use `{head}-queues/{topic}`."
+        return _fix_for_queue_in_store(system, head, name)
     brokers = {broker.name: list(broker.spec.topics or ()) for broker in system.brokers.values()}
-    if reference.count("/") > 1 or (not brokers and system.document.layers is not None):
+    is_in_other_system = reference.count("/") > 1
+    if is_in_other_system or (not brokers and system.document.layers is not None):
         return None
     if not brokers:
         broker, topic = (head, name) if name else ("queues", head)
@@ -181,6 +177,18 @@ def fix_for_topic(system: System, reference: str, near: str) -> str | None:
     if not brokers[broker]:
         addition = f"`topics: {{{topic}: {{}}}}` to '{broker}'"
     return f"Add {addition}." if intended == reference else f"Write `{intended}` and add {addition}."
+
+
+def _fix_for_queue_in_store(system: System, store: str, name: str) -> str:
+    """Return the hint for a cache or datastore that is used as a queue: declare a broker that runs on it."""
+    from archlint.manifest.text.writing import flow  # only for a suggestion
+
+    topic = name or "default"
+    technology = system.caches[store].spec.technology if store in system.caches else None
+    fields = {"technology": technology} if technology else {}
+    # Write the entry as one line of YAML, without the outer braces.
+    line = flow({f"{store}-queues": {**fields, "runs_on": [store], "topics": {topic: {}}}})[1:-1]
+    return f"Declare the queue as a broker by adding `{line}` under `brokers`, then use `{store}-queues/{topic}`."
 
 
 def correction_of_topic(system: System, path: Path, name: str) -> Correction | None:

@@ -68,14 +68,18 @@ def period(text: str, seconds: bool = False) -> int | None:
 @cache
 def read_schedule(text: str) -> Schedule | None:
     """Parse a cron expression, interval or times of day, or return None if it is invalid or never runs."""
+    # Drop the time zone, as in `CRON_TZ=Europe/Paris ...` or `... UTC`.
     text = re.sub(r"^(cron_)?tz=\S+ | (utc|gmt)$", "", " ".join(text.lower().split()))
     text = _ALIASES.get(text.removeprefix("@"), text)
+    # An interval: `@every 1h30m` or `rate(5 minutes)`.
     if match := re.fullmatch(r"@every ((?:\d{1,9}[smhd])+)|rate\((\d{1,9} [mhd])[a-z]+\)", text):
-        parts = re.findall(r"(\d{1,9}) ?([smhd])", match[1] or match[2])
+        every, rate = match.groups()
+        parts = re.findall(r"(\d{1,9}) ?([smhd])", every or rate)
         return _regular(float(sum(int(count) * _SECONDS[unit] for count, unit in parts)))
+    # Times of day: `06:00, 18:30`.
     if re.fullmatch(r"\d\d?:\d\d(, ?\d\d?:\d\d)*", text):
         times = {int(hour) * HOUR + int(minute) * MINUTE for hour, minute in re.findall(r"(\d\d?):(\d\d)", text)}
-        return _gaps(sorted({int(time % DAY) for time in times}), [1])
+        return _gaps(sorted({int(time % DAY) for time in times}), day_gaps=[1])
     if match := re.fullmatch(r"cron\((.*) \S+\)", text):  # AWS: it ends with the year, and Sunday is 1
         return _read_cron(["0", *match[1].split()], sunday=1)
     fields = text.split()
@@ -85,7 +89,8 @@ def read_schedule(text: str) -> Schedule | None:
 
 
 def _regular(seconds: float) -> Schedule:
-    return Schedule(seconds, seconds, seconds, seconds)
+    """Return the schedule of a job that starts at a fixed interval."""
+    return Schedule(shortest=seconds, usual=seconds, mean=seconds, longest=seconds)
 
 
 def _read_cron(fields: list[str], sunday: int) -> Schedule | None:
@@ -124,7 +129,9 @@ def _gaps(times: list[int], day_gaps: list[int]) -> Schedule:
     """Return the intervals between runs, given each day's start times in seconds and the days between run days."""
     in_a_day = [later - earlier for earlier, later in pairwise(times)]
     overnight = sorted(days * DAY - times[-1] + times[0] for days in day_gaps)
-    gaps = sorted([*in_a_day, overnight[len(overnight) // 2]])
+    # A typical day has the gaps between its own runs, and one gap until the next run day.
+    median_overnight = overnight[len(overnight) // 2]
+    gaps = sorted([*in_a_day, median_overnight])
     mean = sum(day_gaps) * DAY / len(day_gaps) / len(times)
     shortest = float(min(gaps[0], overnight[0]))
     median = float(gaps[len(gaps) // 2])
@@ -138,6 +145,7 @@ def _values(field: str, lowest: int, highest: int, names: tuple[str, ...] = ()) 
         field = field.replace(name, str(number))
     values: set[int] = set()
     for term in field.split(","):
+        # A term is `*`, `?`, `5` or `5-10`, optionally with a step such as `/2`.
         match = re.fullmatch(r"(?:[*?]|(\d\d?)(?:-(\d\d?))?)(?:/0?([1-9]\d?))?", term)
         if match is None:
             return []

@@ -58,6 +58,7 @@ def link(files: Sequence[Loaded], technologies: Catalogue | None = None) -> Work
         if system is not None and not clashes:
             workspace.systems[name] = system
             continue
+        # Other systems may still refer to its names. If it imports deployment files, any name is possible (None).
         directory.unread[name] = (
             None if reads_files(document.data) else frozenset(_possible_component_names(document.data))
         )
@@ -65,6 +66,15 @@ def link(files: Sequence[Loaded], technologies: Catalogue | None = None) -> Work
             clashing_systems.append(system)
         else:
             problems.extend(_problems_after_corrections(document, technologies))
+    _link_valid_systems(workspace, directory)
+    # A system with duplicate names isn't checked, but its unknown references are still reported.
+    for system in clashing_systems:
+        workspace.problems[system.document.name].extend(link_system(system, _isolated_directory(system, directory)))
+    return workspace
+
+
+def _link_valid_systems(workspace: Workspace, directory: Directory) -> None:
+    """Resolve references and add edges. Systems refer to each other, so each pass covers all before the next."""
     for system in workspace.systems.values():
         link_backends(system, directory)
     for system in workspace.systems.values():
@@ -74,9 +84,6 @@ def link(files: Sequence[Loaded], technologies: Catalogue | None = None) -> Work
         add_publishes_of_calls(system)
         for service in system.services.values():
             service.implied_waits = tuple(implied_waits(service))
-    for system in clashing_systems:
-        workspace.problems[system.document.name].extend(link_system(system, _isolated_directory(system, directory)))
-    return workspace
 
 
 def _problems_after_corrections(document: Document, technologies: Catalogue | None) -> Iterator[Problem]:
@@ -89,7 +96,9 @@ def _problems_after_corrections(document: Document, technologies: Catalogue | No
     assert system is not None
     references = link_system(system, Directory({system.name: system}))
     for problem in (*clashes, *references, *_unknown_technologies(system, technologies)):
-        if not any(problem.path[:length] in tree.examples for length in range(len(problem.path) + 1)):
+        # Skip problems inside placeholder values that a correction inserted.
+        is_in_placeholder = any(problem.path[:length] in tree.examples for length in range(len(problem.path) + 1))
+        if not is_in_placeholder:
             path = tree.written_path(problem.path)
             place = tree.document.spans.place_of(path, problem.on)
             yield replace(problem, path=path, place=place, correction=None)  # its path leads into the corrected tree

@@ -95,29 +95,37 @@ def check_by_technology(
 
 
 def with_settings_remedy(breach: Breach, answer: Answer) -> Breach:
-    """Return the breach with a remedy that also names the settings that the technology needs."""
+    """Return the breach with a remedy that also covers what the technology lacks.
+
+    `answer.lost` lists the reasons why the technology doesn't provide the capability, the most important first.
+    """
     if not answer.lost:
         return breach
     # Declaring a stronger guarantee without changing the settings would only silence the check.
     gap = answer.lost[0]
-    return breach._replace(remedy=gap.remedy if gap.key is None else breach.remedy + " " + _whole_remedy(gap))
+    if gap.key is None:  # the technology itself lacks the capability, so the original remedy can't help
+        return breach._replace(remedy=gap.remedy)
+    return breach._replace(remedy=breach.remedy + " " + _whole_remedy(gap))
 
 
 def _whole_remedy(gap: Missing) -> Remedy:
+    """Return the gap's remedy, plus advice to add a replica if the new settings would wait for all replicas."""
     return gap.remedy + advise_spare_replica_first(given(gap.component), gap.changes)
 
 
 def technology_breach(gap: Missing, name: str, summary: str, *related: Related) -> Breach:
     """Return the breach of a technology that lacks the capability with its declared or default settings."""
+    declared_value = gap.said
+    consequence = gap.otherwise
     cause_text = f" ({gap.cause})" if gap.cause else ""
     return Breach(
         at=gap.at,
         field=gap.field,
-        message=f"'{name}' uses {gap.technology}, where {gap.otherwise}{cause_text}",
+        message=f"'{name}' uses {gap.technology}, where {consequence}{cause_text}",
         summary=summary,
         remedy=_whole_remedy(gap),
-        severity=WARNING if gap.said is None else ERROR,
-        evidence=() if gap.key is None else (Evidence(gap.key, gap.said or f"{gap.value} (default)"),),
+        severity=WARNING if declared_value is None else ERROR,
+        evidence=() if gap.key is None else (Evidence(gap.key, declared_value or f"{gap.value} (default)"),),
         related=related,
         others=tuple(technology_breach(other, name, summary, *related) for other in gap.others),
     )

@@ -43,6 +43,7 @@ from archlint.plugin import (
     Datastore,
     Evidence,
     External,
+    Known,
     Publish,
     Related,
     Topic,
@@ -72,48 +73,61 @@ def external_write_hops(journey: Journey) -> Iterator[Undetermined]:
 
 def check_failover(store: Datastore | Cache, call: Call, analyses: Analyses) -> Iterator[Hop]:
     """Yield whether a failover preserves all acknowledged writes. Yield nothing if the store can't fail over."""
-    automatic = any(does(store, trait) for trait in ("fails-over", "promotes-a-replica"))
+    fails_over_by_default = any(does(store, trait) for trait in ("fails-over", "promotes-a-replica"))
     if store.spec.failover == "none":
         return
-    can_fail_over = store.spec.failover or (automatic and has_trait(store, "copies", analyses))
+    can_fail_over = store.spec.failover or (fails_over_by_default and has_trait(store, "copies", analyses))
     if not can_fail_over:
         return
     writer = Related(call, "writes here")
     summary = f"'{store.label}' loses writes on failover"
-    reported = store.spec.rpo is None  # an RPO allows some loss, which LAW013 checks
+    should_report = store.spec.rpo is None  # an RPO allows some loss, which LAW013 checks
     lossy_failures = losses_without_a_current_copy(store, analyses.geography)
     lag = lag_of(store)
-    by_provider = does(store, "shares-its-storage") or does(store, "replaces-its-leader")
-    answer = Answer() if by_provider else answer_of(store, "DurableWrite", "failovers", analyses, call.caller)
+    provider_keeps_writes = does(store, "shares-its-storage") or does(store, "replaces-its-leader")
+    answer = Answer() if provider_keeps_writes else answer_of(store, "DurableWrite", "failovers", analyses, call.caller)
+
+    # First report an explicit setting, or a limitation of the technology, that loses writes.
     if answer.lost and not answer.lost[0].is_default:
-        yield technology_breach(answer.lost[0], store.label, summary, writer)._replace(
-            explains=(store,), reported=reported
-        )
-        if answer.lost[0].key is None or not has_trait(store, "lag", analyses):
+        certain_gap = answer.lost[0]
+        breach = technology_breach(certain_gap, store.label, summary, writer)
+        yield breach._replace(explains=(store,), reported=should_report)
+        is_limit_of_technology = certain_gap.key is None
+        if is_limit_of_technology or not has_trait(store, "lag", analyses):
             return
-    if not isinstance(lossy_failures, Unknown) and lossy_failures and (isinstance(lag, Unknown) or lag.value):
-        lag_text = "" if isinstance(lag, Unknown) else f"{show(lag.value, 's')} of "
-        yield Breach(
-            at=store,
-            field="replication.mode",
-            message=f"A failover of '{store.label}' loses the last {lag_text}acknowledged writes",
-            summary=summary,
-            remedy=advise_synchronous_writes(store) + ".",
-            severity=ERROR,
-            evidence=() if isinstance(lag, Unknown) else (Evidence("lag", lag.value, "s"),),
-            related=(writer,),
-            explains=(store,),
-            reported=reported,
-        )
+
+    # Then check the declared replication, and fall back to the technology's defaults.
+    is_replication_known = not isinstance(lossy_failures, Unknown)
+    may_lag = isinstance(lag, Unknown) or lag.value
+    if is_replication_known and lossy_failures and may_lag:
+        yield _replication_lag_breach(store, lag, summary, writer, should_report=should_report)
     elif (gap := gap_in_synchronous_replication(store, analyses, call.caller)) and gap.is_default:
-        yield technology_breach(gap, store.label, summary, writer)._replace(explains=(store,), reported=reported)
-    elif not isinstance(lossy_failures, Unknown) or by_provider or commits_by_majority(store):
+        yield technology_breach(gap, store.label, summary, writer)._replace(explains=(store,), reported=should_report)
+    elif is_replication_known or provider_keeps_writes or commits_by_majority(store):
         yield Satisfied(store, answer.given or "the standby has every write")
-    elif answer.lost and not (runs_itself(store) or automatic):  # a provider has defaults of its own
+    elif answer.lost and not (runs_itself(store) or fails_over_by_default):  # a provider has defaults of its own
         yield Undetermined(store, ("replication.mode",))
     else:
         hop = check_by_technology(answer, store, summary, writer, field="replication.mode")
-        yield hop._replace(explains=(store,), reported=reported) if isinstance(hop, Breach) else hop
+        yield hop._replace(explains=(store,), reported=should_report) if isinstance(hop, Breach) else hop
+
+
+def _replication_lag_breach(
+    store: Datastore | Cache, lag: Known[float] | Unknown, summary: str, writer: Related, *, should_report: bool
+) -> Breach:
+    lag_text = "" if isinstance(lag, Unknown) else f"{show(lag.value, 's')} of "
+    return Breach(
+        at=store,
+        field="replication.mode",
+        message=f"A failover of '{store.label}' loses the last {lag_text}acknowledged writes",
+        summary=summary,
+        remedy=advise_synchronous_writes(store) + ".",
+        severity=ERROR,
+        evidence=() if isinstance(lag, Unknown) else (Evidence("lag", lag.value, "s"),),
+        related=(writer,),
+        explains=(store,),
+        reported=should_report,
+    )
 
 
 def _check_store_durability(store: Component, call: Call, analyses: Analyses) -> Iterator[Hop]:
@@ -122,22 +136,9 @@ def _check_store_durability(store: Component, call: Call, analyses: Analyses) ->
     summary = f"'{store.label}' loses writes if it crashes"
     if isinstance(store, Cache):
         if store.spec.strategy == "write-back":
-            yield Breach(
-                at=store,
-                field="strategy",
-                message=f"'{store.label}' acknowledges writes before they reach the backing datastore "
-                "(`strategy: write-back`)",
-                summary=summary,
-                remedy=(
-                    "Switch to write-through caching ("
-                    + quoted_edit("strategy: write-through")
-                    + "), or write to the datastore first."
-                ),
-                severity=ERROR,
-                related=(writer,),
-            )
+            yield _write_back_breach(store, summary, writer)
         if store.backed_by is not None or store.spec.backed_by is None:
-            return  # the cache only holds a copy of the data
+            return  # without `backed_by: none`, a cache only holds a copy of the data
     if isinstance(store, Datastore | Cache):
         yield from check_failover(store, call, analyses)
     if (
@@ -145,39 +146,50 @@ def _check_store_durability(store: Component, call: Call, analyses: Analyses) ->
         and stated(store.spec, "nodes") == 1
         and not waits_for_a_copy(store, analyses)
     ):
-        yield Breach(
-            at=store,
-            field="disk.persistent",
-            message=f"'{store.label}' has only one node and an ephemeral disk (`persistent: false`), "
-            "so replacing the node loses the data",
-            summary=summary,
-            remedy="Store the data on a persistent volume (" + quoted_edit("persistent: true", under="disk") + ").",
-            severity=ERROR,
-            related=(writer,),
-        )
+        yield _ephemeral_disk_breach(store, summary, writer)
+    yield from _check_acknowledgement(store, call, summary, writer, analyses)
+
+
+def _ephemeral_disk_breach(store: Component, summary: str, writer: Related) -> Breach:
+    return Breach(
+        at=store,
+        field="disk.persistent",
+        message=f"'{store.label}' has only one node and an ephemeral disk (`persistent: false`), "
+        "so replacing the node loses the data",
+        summary=summary,
+        remedy="Store the data on a persistent volume (" + quoted_edit("persistent: true", under="disk") + ").",
+        severity=ERROR,
+        related=(writer,),
+    )
+
+
+def _write_back_breach(store: Cache, summary: str, writer: Related) -> Breach:
+    return Breach(
+        at=store,
+        field="strategy",
+        message=f"'{store.label}' acknowledges writes before they reach the backing datastore (`strategy: write-back`)",
+        summary=summary,
+        remedy=(
+            "Switch to write-through caching ("
+            + quoted_edit("strategy: write-through")
+            + "), or write to the datastore first."
+        ),
+        severity=ERROR,
+        related=(writer,),
+    )
+
+
+def _check_acknowledgement(
+    store: Component, call: Call, summary: str, writer: Related, analyses: Analyses
+) -> Iterator[Hop]:
+    """Yield whether a write is on disk or on a second node by the time the store acknowledges it."""
     acknowledged = stated(store.spec, "durability.acknowledged_after")
     answer = answer_of(store, "DurableWrite", "writes", analyses, call.caller)
     if acknowledged not in (None, "fsync", "quorum"):
         if waits_for_a_copy(store, analyses):
             yield Satisfied(store, "a second node has every write")
         else:
-            breach = Breach(
-                at=store,
-                field="durability.acknowledged_after",
-                message=(
-                    f"'{store.label}' acknowledges writes while they are still only in memory "
-                    f"(`acknowledged_after: {acknowledged}`)"
-                ),
-                summary=summary,
-                remedy=(
-                    "Acknowledge writes only after the log is on disk ("
-                    + quoted_edit("acknowledged_after: fsync", under="durability")
-                    + ") or replicated to a quorum."
-                ),
-                severity=ERROR,
-                related=(writer,),
-                explains=(store,),
-            )
+            breach = _acknowledged_in_memory_breach(store, acknowledged, summary, writer)
             yield with_settings_remedy(breach, answer)
         return
     if does(store, "keeps-in-memory") and acknowledged is None:
@@ -196,11 +208,32 @@ def _check_store_durability(store: Component, call: Call, analyses: Analyses) ->
         return
     field = "durability.acknowledged_after"
     hop = check_by_technology(answer, store, summary, writer, field=field, claimed=acknowledged is not None)
-    if isinstance(hop, Undetermined) and not answer.undecided and waits_for_a_copy(store, analyses):
+    is_undocumented = isinstance(hop, Undetermined) and not answer.undecided
+    if is_undocumented and waits_for_a_copy(store, analyses):
         hop = Satisfied(store, "a second node has every write")
-    elif isinstance(hop, Undetermined) and not answer.undecided and does(store, "spreads-over-zones"):
+    elif is_undocumented and does(store, "spreads-over-zones"):
         hop = Satisfied(store, "its provider replicates it across zones")
     yield hop._replace(explains=(store,)) if isinstance(hop, Breach) else hop
+
+
+def _acknowledged_in_memory_breach(store: Component, acknowledged: str, summary: str, writer: Related) -> Breach:
+    return Breach(
+        at=store,
+        field="durability.acknowledged_after",
+        message=(
+            f"'{store.label}' acknowledges writes while they are still only in memory "
+            f"(`acknowledged_after: {acknowledged}`)"
+        ),
+        summary=summary,
+        remedy=(
+            "Acknowledge writes only after the log is on disk ("
+            + quoted_edit("acknowledged_after: fsync", under="durability")
+            + ") or replicated to a quorum."
+        ),
+        severity=ERROR,
+        related=(writer,),
+        explains=(store,),
+    )
 
 
 def _check_publish_durability(publish: Publish, analyses: Analyses) -> Iterator[Hop]:
@@ -224,6 +257,21 @@ def _check_publish_durability(publish: Publish, analyses: Analyses) -> Iterator[
         return
     ack_setting = acks(publish, analyses)
     min_in_sync = least_in_sync(topic, analyses)
+    yield from _check_awaited_replicas(publish, topic, ack_setting, min_in_sync, analyses)
+    unclean_election = unclean(topic, analyses.measures) or unclean(topic.broker, analyses.measures)
+    if unclean_election and unclean_election.value:
+        yield _unclean_election_breach(topic, unclean_election)
+    yield from _check_broker_storage(publish, topic, ack_setting, min_in_sync, analyses)
+
+
+def _check_awaited_replicas(
+    publish: Publish,
+    topic: Topic,
+    ack_setting: SettingValue | None,
+    min_in_sync: SettingValue | None,
+    analyses: Analyses,
+) -> Iterator[Hop]:
+    """Yield a breach if the publisher waits for fewer than two replicas, or `Undetermined` if that is unknown."""
     if ack_setting is not None and ack_setting.value in ("none", "leader"):
         yield weak_acks_breach(publish, ack_setting)
     elif ack_setting is not None and min_in_sync is not None and min_in_sync.value < 2:
@@ -232,19 +280,28 @@ def _check_publish_durability(publish: Publish, analyses: Analyses) -> Iterator[
         yield Undetermined(publish, ("acks",))
     elif min_in_sync is None and waits_for_in_sync(topic, analyses):
         yield Undetermined(topic, ("min_insync_replicas",))
-    election = unclean(topic, analyses.measures) or unclean(topic.broker, analyses.measures)
-    if election and election.value:
-        yield _unclean_election_breach(topic, election)
-    settled = () if publish.spec.acks is None else ("publisher_confirms",)
-    answer = answer_of(topic, "DurableWrite", "messages", analyses, publish.publisher, settled=settled)
+
+
+def _check_broker_storage(
+    publish: Publish,
+    topic: Topic,
+    ack_setting: SettingValue | None,
+    min_in_sync: SettingValue | None,
+    analyses: Analyses,
+) -> Iterator[Hop]:
+    """Yield whether the broker's technology and settings keep a message once it is acknowledged."""
+    # A declared `acks` overrides the technology's own setting for acknowledgements.
+    overridden_settings = () if publish.spec.acks is None else ("publisher_confirms",)
+    answer = answer_of(topic, "DurableWrite", "messages", analyses, publish.publisher, settled=overridden_settings)
     field = "durability.acknowledged_after"
-    synced = stated(topic.broker.spec, field) == "fsync"
-    if answer.lost and not (synced and answer.lost[0].is_default):
+    syncs_to_disk = stated(topic.broker.spec, field) == "fsync"
+    # A declared fsync overrules an unsafe default, but not an unsafe explicit setting.
+    if answer.lost and not (syncs_to_disk and answer.lost[0].is_default):
         summary = _lost_messages_summary(topic)
         yield technology_breach(answer.lost[0], topic.label, summary, Related(publish, "writes here"))
     elif ack_setting is not None and min_in_sync is not None:
         yield Satisfied(topic, f"`acks: {ack_setting.value}`, and {show(min_in_sync.value, 'replicas')} in sync")
-    elif answer.given or synced:
+    elif answer.given or syncs_to_disk:
         yield Satisfied(topic, answer.given or "`acknowledged_after: fsync`")
     elif answer.undecided:
         yield Undetermined(topic, tuple(f"settings.{key}" for key in answer.undecided))

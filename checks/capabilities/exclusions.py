@@ -86,12 +86,14 @@ def _distant_leader_findings(
 ) -> Iterator[Finding]:
     """Yield a finding for each store whose leader is 1 ms or more away from a reader."""
     geography = analyses.geography
+    # A read-only flow must see the writes of others, so all of its datastores count.
     written = route.written() or {component for component in route.components if isinstance(component, Datastore)}
     reported: set[Component] = set()
     for call, store in route.possible_reads():
         if call.spec.max_staleness is not None or store in reported or store not in written:
             continue
         leader = geography.region(stated(store.spec, "primary"))
+        # If `primary` isn't set, assume the best case.
         if leader is None and geography.regions(store):
             leader = _best_leader_region(call.caller, store, analyses)
         if leader is None:

@@ -54,17 +54,19 @@ def read_your_writes(requirement: Requirement, journey: Journey, analyses: Analy
 def _check_reads_after_writes(journey: Journey, analyses: Analyses) -> Iterator[Hop]:
     """Yield whether each read sees what the journey has written. If it writes nothing, all reads count."""
     written = journey.written() | set(journey.topics)
-    awaited = journey.awaited()
-    only_reads = not written
-    written_before_response = {store for call, store in journey.writes() if call in awaited}
+    awaited_calls = journey.awaited()
+    is_read_only = not written
+    written_before_response = {store for call, store in journey.writes() if call in awaited_calls}
+    # A late write is one that the response doesn't wait for.
     late_writes = {store: call for call, store in journey.writes() if store not in written_before_response}
     for call, target in _strict_reads(journey):
-        if call not in awaited and target in late_writes and late_writes[target].caller is call.caller:
+        late_write = late_writes.get(target)
+        if late_write is not None and call not in awaited_calls and late_write.caller is call.caller:
             continue  # a consumer is reading back its own writes
         stale_reads = [
             stale
             for stale in old_reads(call, analyses)
-            if isinstance(stale, Unknown) or only_reads or stale.source in written
+            if isinstance(stale, Unknown) or is_read_only or stale.source in written
         ]
         for stale in stale_reads:
             if isinstance(stale, Unknown):
@@ -75,15 +77,16 @@ def _check_reads_after_writes(journey: Journey, analyses: Analyses) -> Iterator[
             continue
         if not isinstance(target, Datastore):
             yield check_store_read(call, target, "ReadYourWrites", analyses)
-        elif (
-            call in awaited
-            and target in late_writes
-            and (late_writes[target].spec.asynchronous or late_writes[target].caller.consumes)
-        ):
-            yield _late_write_breach(call, late_writes[target])
-        elif only_reads or target in written:
+        elif late_write is not None and call in awaited_calls and _is_background_write(late_write):
+            yield _late_write_breach(call, late_write)
+        elif is_read_only or target in written:
             writers = (write.caller for write, store in journey.writes() if store is target)
             yield check_store_read(call, target, "ReadYourWrites", analyses, *writers)
+
+
+def _is_background_write(write: Call) -> bool:
+    """Return whether the write is asynchronous, or made by a message consumer."""
+    return bool(write.spec.asynchronous or write.caller.consumes)
 
 
 def _late_write_breach(read: Call, write: Call) -> Breach:
@@ -187,12 +190,14 @@ def monotonic_reads(requirement: Requirement, journey: Journey, analyses: Analys
         stale_reads = [
             stale for stale in old_reads(call, analyses, capability="MonotonicReads") if isinstance(stale, OldRead)
         ]
-        lagging = [stale for stale in stale_reads if _answering_copy_count(stale) > 1]
-        if not lagging and any(stale.kind == "replicas" and stale.at in (call, target) for stale in stale_reads):
+        from_several_replicas = [stale for stale in stale_reads if _answering_copy_count(stale) > 1]
+        if not from_several_replicas and any(
+            stale.kind == "replicas" and stale.at in (call, target) for stale in stale_reads
+        ):
             yield Satisfied(target, "one replica serves all reads")
-        elif not lagging:
+        elif not from_several_replicas:
             yield check_store_read(call, target, "MonotonicReads", analyses)
-        for stale in lagging:
+        for stale in from_several_replicas:
             lag_text = f"up to {show(stale.age, 's')}" if stale.age is not None else "different amounts"
             yield Breach(
                 at=stale.at,
@@ -210,8 +215,10 @@ def monotonic_reads(requirement: Requirement, journey: Journey, analyses: Analys
 
 def _answering_copy_count(stale: OldRead) -> int:
     """Return the number of replicas that may serve the read."""
+    if stale.kind == "copy":  # each target is a separate datastore
+        return len(stale.call.targets)
     if stale.kind != "replicas":
-        return len(stale.call.targets) if stale.kind == "copy" else 1
+        return 1
     store = stale.answers
     # A store with replicas has at least two copies.
     copies = replication_of(store).most_copies or 2
@@ -300,6 +307,7 @@ def staleness_breach(stale: OldRead, limit: float, limit_name: str) -> Breach:
     age = show(stale.age, "s")
     allowed = show(limit, "s")
     caller = stale.call.caller.label
+    # An entry is already `inherited` seconds old when it is cached, which leaves less for the TTL.
     ttl = limit - stale.inherited
     requirement_text = f"'{caller}' needs data no older than {allowed} ({limit_name})"
     if stale.kind == "cache":
@@ -309,16 +317,7 @@ def staleness_breach(stale: OldRead, limit: float, limit_name: str) -> Breach:
             f"'{stale.answers.label}' keeps a stale entry {kept_for} after a write to '{stale.source.label}', "
             f"but {requirement_text}"
         )
-        remedy = (
-            either(
-                f"Invalidate the entry on every write to '{stale.source.label}' ("
-                + quoted_edit("invalidation: commit-log")
-                + ")",
-                "Set the TTL to " + edit("ttl", show(ttl, "s")),
-            )
-            if ttl >= 0
-            else f"Populate '{stale.answers.label}' directly from '{stale.source.label}', and set the TTL to {allowed}."
-        )
+        remedy = _advise_fresher_cache(stale, ttl, allowed)
     else:
         message = f"'{stale.answers.label}' is up to {age} behind '{stale.source.label}', but {requirement_text}"
         if stale.kind == "replicas":
@@ -342,6 +341,18 @@ def staleness_breach(stale: OldRead, limit: float, limit_name: str) -> Breach:
         else (),
         related=(Related(stale.call, "reads here", "max_staleness" if stale.call.spec.max_staleness else ""),),
     )
+
+
+def _advise_fresher_cache(stale: OldRead, ttl: float, allowed: str) -> Remedy:
+    """Return how to keep cached data no older than `allowed`. `ttl` is that limit minus the upstream lag."""
+    if ttl >= 0:
+        return either(
+            f"Invalidate the entry on every write to '{stale.source.label}' ("
+            + quoted_edit("invalidation: commit-log")
+            + ")",
+            "Set the TTL to " + edit("ttl", show(ttl, "s")),
+        )
+    return f"Populate '{stale.answers.label}' directly from '{stale.source.label}', and set the TTL to {allowed}."
 
 
 def _advise_overlapping_quorums(stale: OldRead) -> Remedy:

@@ -79,9 +79,12 @@ def replica_limit_breaches(journey: Journey, times: float) -> Iterator[Breach]:
     Too early is at or before `times` its largest number of replicas.
     """
     for service in journey.components:
-        if not isinstance(service, Service) or has_cells(service) or not isinstance(count := greatest(service), Known):
+        if not isinstance(service, Service) or has_cells(service):
             continue
-        if service.spec.stateful and count.value == 1:
+        max_replicas = greatest(service)
+        if not isinstance(max_replicas, Known):
+            continue
+        if service.spec.stateful and max_replicas.value == 1:
             yield Breach(
                 at=service,
                 field="stateful",
@@ -92,11 +95,11 @@ def replica_limit_breaches(journey: Journey, times: float) -> Iterator[Breach]:
             )
             continue
         peak_replicas = _replicas_at_peak_throughput(service)
-        if peak_replicas is not None and peak_replicas <= times * count.value:
+        if peak_replicas is not None and peak_replicas <= times * max_replicas.value:
             yield Breach(
                 at=service,
                 field="capacity",
-                message=f"'{service.label}' has {show(count.value, 'replicas')}, "
+                message=f"'{service.label}' has {show(max_replicas.value, 'replicas')}, "
                 f"and scaling beyond {peak_replicas} reduces its throughput",
                 summary=f"'{service.label}' can't scale past {show(peak_replicas, 'replicas')}",
                 remedy="Remove the shared bottleneck, or split the replicas into independent cells (`cells`).",
@@ -111,7 +114,10 @@ def _replicas_at_peak_throughput(service: Service) -> int | None:
         model = model_of(service) if shares_state(service) else None
     except Unknown:
         return None
-    return model.law.peak_instances if model is not None and model.bends_in_sight else None
+    if model is None:
+        return None
+    is_peak_declared_or_tested = model.bends_in_sight
+    return model.law.peak_instances if is_peak_declared_or_tested else None
 
 
 def weak_scaling_breaches(journey: Journey) -> Iterator[Breach]:

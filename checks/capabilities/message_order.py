@@ -53,15 +53,24 @@ def per_key_order(requirement: Requirement, journey: Journey, analyses: Analyses
 
 def _order_by_technology(topic: Topic, capability: Capability, analyses: Analyses) -> Answer:
     """Return whether the topic's technology preserves message order, given its clients' settings."""
-    settled = ("enable.idempotence",) if all(publish.spec.idempotent for publish in topic.publishers) else ()
+    # `idempotent: true` on every publisher overrides the technology's own setting for it.
+    overridden_settings = (
+        ("enable.idempotence",) if all(publish.spec.idempotent for publish in topic.publishers) else ()
+    )
+    # An unknown consumer count is taken to be 1 only if the topic declares an `ordering`.
     one_consumer = has_one_consumer(topic, unstated=topic.spec.ordering is not None)
-    return answer_of(topic, capability, "messages", analyses, *clients(topic), alone=one_consumer, settled=settled)
+    return answer_of(
+        topic, capability, "messages", analyses, *clients(topic), alone=one_consumer, settled=overridden_settings
+    )
 
 
 def _independent_breaches(topic: Topic, summary: str, analyses: Analyses) -> Iterator[Hop]:
     """Yield the declared settings and redrives that would still reorder messages once the partitioning is fixed."""
-    if lost := _order_by_technology(topic, "PerKeyOrder", analyses).lost:
-        yield from (technology_breach(gap, topic.label, summary) for gap in lost[0].declared)
+    gaps = _order_by_technology(topic, "PerKeyOrder", analyses).lost
+    if gaps:
+        # The first gap also lists the other declared settings that break the order.
+        for gap in gaps[0].declared:
+            yield technology_breach(gap, topic.label, summary)
     for consume in _consumers_with_dead_letters(topic):
         if consume.spec.redrive:
             yield _check_dead_letter_order(consume, topic, summary, analyses)
@@ -76,10 +85,10 @@ def _check_topic_order(topic: Topic, capability: Capability, summary: str, analy
     """Yield whether the topic keeps the required order, by its technology, keys and dead letters."""
     answer = _order_by_technology(topic, capability, analyses)
     # A declared `ordering` is only the team's expectation, so it doesn't count if the technology contradicts it.
-    claimed = topic.spec.ordering is not None and not answer.lost
-    yield check_by_technology(answer, topic, summary, field="ordering", claimed=claimed)
-    keyed = all(publish.spec.key or topic.spec.key for publish in topic.publishers)
-    if (sequences_of(topic) or 1) > 1 and not keyed and not claimed:
+    trusts_declared_order = topic.spec.ordering is not None and not answer.lost
+    yield check_by_technology(answer, topic, summary, field="ordering", claimed=trusts_declared_order)
+    all_messages_have_keys = all(publish.spec.key or topic.spec.key for publish in topic.publishers)
+    if (sequences_of(topic) or 1) > 1 and not all_messages_have_keys and not trusts_declared_order:
         yield Undetermined(topic, ("key",))
     for consume in _consumers_with_dead_letters(topic):
         yield _check_dead_letter_order(consume, topic, summary, analyses)

@@ -44,21 +44,21 @@ def check_store_read(
     from_primary = (call.spec.reads_from or stated(store.spec, "reads_from")) == "primary"
     quorums_overlap = quorums_meet(store, analyses) if isinstance(store, Datastore) else None
     use: Use = "replica-reads" if reads_replicas(call, store) else "reads"
-    one_client = stated(call.caller.spec, "replicas") == 1 and all(
-        other.caller is call.caller for other in calls_to(store)
-    )
-    one_client = one_client and (stated(call.caller.spec, "processes") or 1) == 1
+    one_client = _is_only_client_process(call.caller, store)
     answer = answer_of(store, capability, use, analyses, call.caller, *writers, alone=one_client)
+
+    # 1. A declared weak consistency level, or overlapping quorums, decide on their own.
     if consistency in _WEAK and capability == "CausalOrder":
         return with_settings_remedy(_causal_order_breach(store, consistency, summary, reader), answer)
     if quorums_overlap and isinstance(store, Datastore):
         return _check_quorum_read(call, store, capability, summary, analyses, *writers)
     if consistency in _WEAK and capability == "ReadYourWrites" and not from_primary:
         return with_settings_remedy(_weak_consistency_breach(store, consistency, summary, reader), answer)
+
+    # 2. Otherwise the technology decides, unless the manifest claims a strong level.
     # Session consistency only holds if clients keep a session, which the level alone doesn't show.
-    claimed = (
-        consistency is not None and consistency not in _WEAK and not (consistency == "session" and answer.undecided)
-    )
+    is_unproven_session = consistency == "session" and answer.undecided
+    claimed = consistency is not None and consistency not in _WEAK and not is_unproven_session
     hop = check_by_technology(answer, store, summary, reader, field="consistency", claimed=claimed)
     if isinstance(hop, Breach):
         return hop
@@ -68,11 +68,23 @@ def check_store_read(
         return Undetermined(store, ("replication.read_quorum", "replication.write_quorum"))
     if isinstance(hop, Satisfied) or answer.undecided or use != "reads":
         return hop
+
+    # 3. If that is still open, the read is safe if one node serves both reads and writes.
     if consistency in _WEAK and not from_primary:
         return Undetermined(store, ("reads_from",))
     if (gap := missing(store, "ReadYourWrites", "reads", analyses, call.caller)) is not None:
         return Undetermined(store, ("consistency",), gap.otherwise)
-    return Satisfied(store, reason) if (reason := single_node_reason(call, store, analyses)) else hop
+    reason = single_node_reason(call, store, analyses)
+    return Satisfied(store, reason) if reason else hop
+
+
+def _is_only_client_process(caller: Component, store: Component) -> bool:
+    """Return whether all calls to the store come from `caller`, which runs as a single process."""
+    if stated(caller.spec, "replicas") != 1:
+        return False
+    if any(call.caller is not caller for call in calls_to(store)):
+        return False
+    return (stated(caller.spec, "processes") or 1) == 1
 
 
 def single_node_reason(call: Call, store: Component, analyses: Analyses) -> str:
@@ -109,11 +121,9 @@ def _check_quorum_read(
     """Return whether overlapping read and write quorums provide the capability, including across regions."""
     levels = stated_levels(store, analyses) if does(store, "writes-on-every-node") else {}
     local_levels = [(name, field) for name, field in levels.values() if name.startswith("LOCAL_")]
-    if (
-        local_levels
-        and len(regions_of(store)) > 1
-        and not any(name in ("ALL", "EACH_QUORUM") for name, _ in levels.values())
-    ):
+    # A Cassandra level such as LOCAL_QUORUM waits for one region, so quorums in different regions needn't overlap.
+    waits_for_every_region = any(name in ("ALL", "EACH_QUORUM") for name, _ in levels.values())
+    if local_levels and len(regions_of(store)) > 1 and not waits_for_every_region:
         regions = {region for client in (call.caller, *writers) for region in regions_of(client)}
         if not regions:
             return Undetermined(call.caller, ("zones",))

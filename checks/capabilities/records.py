@@ -104,6 +104,7 @@ def confidentiality(requirement: Requirement, journey: Journey, analyses: Analys
     sql_calls = (call for call in journey.calls if any(runs(target, "postgresql", "mysql") for target in call.targets))
     direct_clients = {call.caller for call in sql_calls if not call.through}
     for component in journey.components:
+        # Check the driver's TLS settings on a direct SQL client, and the server's on anything but a service.
         server_keys = () if component in proxied or isinstance(component, Service) else _SERVER_TLS_SETTINGS
         tls_keys = _DRIVER_TLS_SETTINGS if component in direct_clients else server_keys
         for key in (*tls_keys, *_DISK_ENCRYPTION_SETTINGS):

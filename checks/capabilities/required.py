@@ -182,30 +182,31 @@ def required_but_not_provided(system: System, analyses: Analyses) -> Iterator[Fi
         flows:
           edit: {entry: profile, requires: [ReadYourWrites]}
     """
-    broken: dict[tuple[object, ...], tuple[Breach, list[Requirement]]] = {}
-    missing: list[str] = []
-    verdicts, failures = _check_each_requirement(system, analyses)
+    # Several flows may require the same capability, so report each breach once, with all its requirements.
+    breaches_by_place: dict[tuple[object, ...], tuple[Breach, list[Requirement]]] = {}
+    missing_fields: list[str] = []
+    verdicts, exceptions = _check_each_requirement(system, analyses)
     for verdict in verdicts:
         requirement = verdict.requirement
         for hop in verdict.hops:
             if isinstance(hop, Undetermined | Unknown):
-                missing.extend(verdict.needs(hop))
+                missing_fields.extend(verdict.needs(hop))
             elif isinstance(hop, Breach) and hop.reported:
                 key = (hop.at.system, hop.at.path, hop.field, requirement.capability)
-                _, requirements = broken.setdefault(key, (hop, []))
+                _, requirements = breaches_by_place.setdefault(key, (hop, []))
                 if requirement not in requirements:
                     requirements.append(requirement)
-    for breach, requirements in broken.values():
+    for breach, requirements in breaches_by_place.values():
         yield _breach_finding(breach, requirements)
     for outcome in _staleness_breaches(system, analyses):
         if isinstance(outcome, Unknown):
-            missing.extend(outcome.fields)
+            missing_fields.extend(outcome.fields)
         else:
             yield _breach_finding(outcome, [])
-    if failures:
-        raise failures[0]
-    if missing:
-        raise Unknown(*missing)
+    if exceptions:
+        raise exceptions[0]
+    if missing_fields:
+        raise Unknown(*missing_fields)
 
 
 def _check_each_requirement(system: System, analyses: Analyses) -> tuple[list[Verdict], list[Exception]]:
@@ -234,7 +235,10 @@ def _staleness_breaches(system: System, analyses: Analyses) -> Iterator[Breach |
 
 
 def _breach_finding(breach: Breach, requirements: Iterable[Requirement]) -> Finding:
-    """Return the finding for a breach, with who requires the capability and where that is declared."""
+    """Return the finding for a breach, with who requires the capability and where that is declared.
+
+    All `requirements` are for one capability. There are none if the breach is of a call's `max_staleness`.
+    """
     listed = list(requirements)
     required_text = f". This violates {listed[0].capability}, required by {_requirer_text(listed)}" if listed else ""
     stated_at = tuple(
@@ -257,7 +261,7 @@ def _breach_finding(breach: Breach, requirements: Iterable[Requirement]) -> Find
         also_assumes=breach.also_assumes,
         key=listed[0].capability if listed else "max_staleness",
         cause=f"{listed[0].capability if listed else 'max_staleness'}: {breach.field}",
-        harm=HARM.get(listed[0].capability) if listed else 2,
+        harm=HARM.get(listed[0].capability) if listed else 2,  # 2 is the harm of a delay
         when=WHEN.get(listed[0].capability) if listed else None,
     )
 

@@ -27,6 +27,7 @@ from archlint.plugin import (
     ERROR,
     Cache,
     Call,
+    Component,
     Datastore,
     Evidence,
     Flow,
@@ -49,11 +50,20 @@ def linearizable_write(requirement: Requirement, journey: Journey, analyses: Ana
         accesses = [(call, store) for call, store in strict_reads if isinstance(store, Datastore)]
     written = {store for _, store in accesses}
     for call, store in accesses:
-        for reader in [read for read, target in strict_reads if target is store] or [call]:
+        reads = [read for read, target in strict_reads if target is store]
+        # If the journey doesn't read the store, the writer stands in for the reader.
+        for reader in reads or [call]:
             yield _check_linearizability(store, call, reader, analyses)
         if call.may_write:
             yield from check_failover(store, call, analyses)
     yield from external_write_hops(journey)
+    yield from _check_reads_of_copies(strict_reads, written, analyses)
+
+
+def _check_reads_of_copies(
+    strict_reads: list[tuple[Call, Component]], written: set[Datastore], analyses: Analyses
+) -> Iterator[Hop]:
+    """Yield an outcome for each read from a cache or lagging replica of a `written` store."""
     for call, target in strict_reads:
         if isinstance(target, Cache) and target.backed_by in written:
             yield Undetermined(target, (), "a cache and its datastore aren't updated atomically")
@@ -110,10 +120,12 @@ def _check_linearizability(store: Datastore, call: Call, read: Call, analyses: A
     """Return whether the store shows the write of `call` to `read` at once, and loses no concurrent write."""
     summary = f"'{store.label}' may lose or hide a write"
     access = Related(call, "reads here" if call.reads else "writes here")
-    conditional = call.spec.idempotency == "compare-and-set"
+    is_compare_and_set = call.spec.idempotency == "compare-and-set"
     consistency = store.spec.consistency
-    settled = ("serial_consistency",) if conditional else ()
-    answer = answer_of(store, "LinearizableWrite", "writes", analyses, read.caller, call.caller, settled=settled)
+    overridden_settings = ("serial_consistency",) if is_compare_and_set else ()
+    answer = answer_of(
+        store, "LinearizableWrite", "writes", analyses, read.caller, call.caller, settled=overridden_settings
+    )
     if consistency in _LEVELS_WITH_LAG:
         breach = Breach(
             at=store,
@@ -131,7 +143,7 @@ def _check_linearizability(store: Datastore, call: Call, read: Call, analyses: A
         return with_settings_remedy(breach, answer)
     if (leader_conflict := multi_leader_breach(store, call, answer, analyses)) is not None:
         return leader_conflict
-    if store.spec.conflict_resolution == "last-write-wins" and not conditional:
+    if store.spec.conflict_resolution == "last-write-wins" and not is_compare_and_set:
         return Breach(
             at=store,
             field="conflict_resolution",
@@ -145,6 +157,14 @@ def _check_linearizability(store: Datastore, call: Call, read: Call, analyses: A
             severity=ERROR,
             related=(access,),
         )
+    return _check_technology_linearizability(store, read, answer, access, analyses)
+
+
+def _check_technology_linearizability(
+    store: Datastore, read: Call, answer: Answer, access: Related, analyses: Analyses
+) -> Hop:
+    """Return whether the store's technology makes `read` linearizable. `answer` is what it guarantees for writes."""
+    consistency = store.spec.consistency
     summary = f"'{store.label}' isn't linearizable"
     claimed = consistency == "linearizable"
     if not answer.lost and reads_replicas(read, store) and read.may_read:
@@ -164,7 +184,9 @@ def multi_leader_breach(store: Datastore, call: Call, answer: Answer, analyses: 
 
     Conditional writes, idempotency keys and transactions don't work across such leaders.
     """
-    if not has_trait(store, "leaders", analyses) or agrees_on_each_write(store) or "leaders" in answer.despite:
+    if not has_trait(store, "leaders", analyses) or agrees_on_each_write(store):
+        return None
+    if "leaders" in answer.despite:  # a setting makes up for having several leaders
         return None
     return Breach(
         at=store,
@@ -180,6 +202,15 @@ def multi_leader_breach(store: Datastore, call: Call, answer: Answer, analyses: 
 
 def serializable_transaction(requirement: Requirement, journey: Journey, analyses: Analyses) -> Iterator[Hop]:
     """Yield the outcomes for SerializableTransaction: breaches for weak isolation, reads of copies, and sagas."""
+    yield from _check_isolation_levels(journey, analyses)
+    yield from _check_separate_commits(journey)
+    yield from external_write_hops(journey)
+    yield from _check_replica_reads(journey, analyses)
+    yield from _saga_breaches(journey)
+
+
+def _check_isolation_levels(journey: Journey, analyses: Analyses) -> Iterator[Hop]:
+    """Yield whether each written store isolates transactions, by its `consistency`, leaders and technology."""
     for call, store in _first_writes(journey):
         consistency = store.spec.consistency
         writer = Related(call, "writes here")
@@ -208,6 +239,10 @@ def serializable_transaction(requirement: Requirement, journey: Journey, analyse
         yield leader_conflict or check_by_technology(
             answer, store, summary, writer, field="consistency", claimed=consistency is not None
         )
+
+
+def _check_separate_commits(journey: Journey) -> Iterator[Hop]:
+    """Yield `Undetermined` if the journey writes to several stores without an atomic commit."""
     stores = [store for _, store in _first_writes(journey)]
     atomic_transactions = [
         transaction
@@ -216,14 +251,17 @@ def serializable_transaction(requirement: Requirement, journey: Journey, analyse
     ]
     if len(stores) > 1 and not atomic_transactions:
         yield Undetermined(stores[1], (), f"it commits separately from '{stores[0].label}'")
-    yield from external_write_hops(journey)
+
+
+def _check_replica_reads(journey: Journey, analyses: Analyses) -> Iterator[Hop]:
+    """Yield whether a transaction can read stale data from a replica of a store that the journey writes."""
     written = journey.written()
     for call, target in journey.reads():
         if call.spec.max_staleness is not None:
             continue
         if target in written and reads_replicas(call, target):
             answer = answer_of(target, "SerializableTransaction", "replica-reads", analyses, call.caller)
-            if answer.given:
+            if answer.given:  # the technology serializes replica reads too
                 continue
             if not list(old_reads(call, analyses)):
                 summary = f"'{call.caller.label}' may act on stale data"
@@ -242,6 +280,10 @@ def serializable_transaction(requirement: Requirement, journey: Journey, analyse
                     remedy="Read from the primary in transactions (" + from_primary(stale) + ").",
                     related=() if stale.at is call else (Related(call, "reads here"),),
                 )
+
+
+def _saga_breaches(journey: Journey) -> Iterator[Hop]:
+    """Yield a breach for each saga whose steps run on more than one component."""
     for transaction in transactions_of(journey):
         if transaction.spec.protocol == "saga" and len({step.on for step in transaction.spec.steps or ()}) > 1:
             yield Breach(

@@ -175,12 +175,7 @@ def high_availability(requirement: Requirement, journey: Journey, analyses: Anal
             )
         return  # LAW100 and LAW102 compare the SLO with the flow's dependencies
     for component in analyses.requests.needed_by([journey.entrance.entry]):
-        bound = availability_bound(component)
-        # Skip the measured value if there were too few requests to tell.
-        sources = _AVAILABILITY_FIELDS[1:] if bound is not None and bound < HIGH_AVAILABILITY else _AVAILABILITY_FIELDS
-        values = ((field, noun, stated(component.spec, field)) for field, noun in sources)
-        numbers = ((field, noun, value) for field, noun, value in values if isinstance(value, int | float))
-        field, noun, availability = next(numbers, ("", "", None))
+        field, noun, availability = _declared_availability(component)
         if isinstance(availability, int | float) and availability < HIGH_AVAILABILITY:
             yield Breach(
                 at=component,
@@ -196,6 +191,19 @@ def high_availability(requirement: Requirement, journey: Journey, analyses: Anal
             )
 
 
+def _declared_availability(component: Component) -> tuple[str, str, float | None]:
+    """Return the field, description and value of the most reliable declared availability, or ("", "", None)."""
+    proven_availability = availability_bound(component)
+    has_too_few_requests = proven_availability is not None and proven_availability < HIGH_AVAILABILITY
+    for field, noun in _AVAILABILITY_FIELDS:
+        if field == "measured.availability" and has_too_few_requests:
+            continue
+        availability = stated(component.spec, field)
+        if isinstance(availability, int | float):
+            return field, noun, availability
+    return "", "", None
+
+
 def graceful_degradation(requirement: Requirement, journey: Journey, analyses: Analyses) -> Iterator[Breach | Unknown]:
     """Yield a breach of GracefulDegradation for each read or best-effort call whose failure fails the request."""
     needed_components = analyses.requests.needed_by([journey.entrance.entry])
@@ -205,6 +213,7 @@ def graceful_degradation(requirement: Requirement, journey: Journey, analyses: A
         if call.caller not in needed_components or target is None or hides_failures(call):
             continue
         is_read = call.reads or (call.may_read and not isinstance(target, Datastore))
+        # Calls that hide failures were skipped above, so a `fallback` that is set here is `none` or doesn't work.
         if (is_read and spec.fallback) or stated(target.spec, "tier") == "best-effort":
             reason = "`fallback: none`" if spec.fallback else "a best-effort dependency with no `fallback` set"
             yield Breach(
@@ -282,6 +291,7 @@ def elastic_capacity(requirement: Requirement, journey: Journey, analyses: Analy
 def multi_tenancy(requirement: Requirement, journey: Journey, analyses: Analyses) -> Iterator[Breach | Unknown]:
     """Yield a breach of MultiTenancy for each component in which one tenant can starve the others."""
     for component in journey.components:
+        # With `tenancy: none`, every subfield reads as "none" too, but there are no tenants.
         if stated(component.spec, "tenancy.isolation") == "none" and stated(component.spec, "tenancy") != "none":
             if is_limited_by_tenant(component):
                 continue

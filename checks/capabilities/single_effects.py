@@ -118,20 +118,22 @@ def _expired_key_breach(edge: Call | Consume, analyses: Analyses) -> Breach | Un
         return None
     ttl = window.seconds
     repeats = repeat_window(edge, analyses)
-    longest = repeats.seconds
-    if longest <= ttl:
-        return Unknown(*repeats.missing) if repeats.missing and ttl < _repeat_horizon(edge, analyses) else None
-    endless = math.isinf(longest)
-    can_be_kept = not endless and window.limit is None
-    when = "at any time" if endless else f"after {show(longest, 's')}"
-    # PRM071 reports it.
+    latest_duplicate = repeats.seconds
+    if latest_duplicate <= ttl:
+        if repeats.missing and ttl < _repeat_horizon(edge, analyses):  # unset fields may allow a later duplicate
+            return Unknown(*repeats.missing)
+        return None
+    endless = math.isinf(latest_duplicate)
+    can_raise_ttl = not endless and window.limit is None
+    when = "at any time" if endless else f"after {show(latest_duplicate, 's')}"
+    # This only counts towards the verdict, because the check PRM071 reports the finding.
     return Breach(
         at=edge,
         field=field,
         message=f"Keys expire after {show(ttl, 's')} (`{field}`), but a duplicate can arrive {when}",
         summary="a late duplicate is processed as new",
-        remedy="Keep keys for " + edit(field, at_least(longest, "s").text) + "."
-        if can_be_kept
+        remedy="Keep keys for " + edit(field, at_least(latest_duplicate, "s").text) + "."
+        if can_raise_ttl
         else "Limit the retries and deliveries.",
         reported=False,
     )
@@ -140,7 +142,9 @@ def _expired_key_breach(edge: Call | Consume, analyses: Analyses) -> Breach | Un
 def _repeat_horizon(edge: Call | Consume, analyses: Analyses) -> float:
     """Return an upper bound, in seconds, on how late a duplicate can arrive if retries aren't fully declared."""
     if isinstance(edge, Call):
+        # A call is also repeated when a message that its caller consumes is redelivered.
         return max((_REQUEST_LIFETIME, *(_repeat_horizon(consume, analyses) for consume in edge.caller.consumes)))
+    # A message can return until it expires. With a redrive, its time in the dead-letter queue adds to that.
     topics = (edge.topic, edge.dead_letter) if edge.spec.redrive else (edge.topic,)
     expiries = [None if topic is None else expiry_of(topic, analyses.measures) for topic in topics]
     return sum(math.inf if expiry is None else float(expiry.value) for expiry in expiries)
@@ -157,8 +161,9 @@ def _check_repeated_message(consume: Consume, analyses: Analyses) -> Iterator[Ho
         yield _expired_key_breach(consume, analyses) or Satisfied(consume, "`dedupe` detects redeliveries")
         return
     try:
-        default = delivered_again(consume.topic, analyses)
-    except AbsentOperand:
+        # This is "" if the manifest declares the redelivery itself.
+        redelivering_technology = delivered_again(consume.topic, analyses)
+    except AbsentOperand:  # a subclass of NotApplicable that signals a bug
         raise
     except NotApplicable:
         yield from _check_writes_outside_broker(consume)
@@ -168,19 +173,19 @@ def _check_repeated_message(consume: Consume, analyses: Analyses) -> Iterator[Ho
         if consume.spec.dedupe is None:
             yield unknown
             return
-        default = ""
+        redelivering_technology = ""  # `dedupe` is `none` or flawed, so assume that the topic redelivers
     if tolerates_duplicates(consume, analyses):
         yield Satisfied(consume, "a redelivery has no effect")
         return
-    lack = " and doesn't deduplicate them" if consume.spec.dedupe else " and doesn't set `dedupe`"
+    flaw = " and doesn't deduplicate them" if consume.spec.dedupe else " and doesn't set `dedupe`"
     if shortfall is not None:
-        lack = f", and {shortfall.reason}"
-    reason = f" ({default} delivers at least once)" if default else ""
+        flaw = f", and {shortfall.reason}"
+    reason = f" ({redelivering_technology} delivers at least once)" if redelivering_technology else ""
     yield Breach(
         at=consume,
         field="dedupe",
         message=(
-            f"'{consume.consumer.label}' sometimes receives duplicate messages from '{consume.name}'{reason}{lack}, "
+            f"'{consume.consumer.label}' sometimes receives duplicate messages from '{consume.name}'{reason}{flaw}, "
             "so a message may be processed twice"
         ),
         summary=f"'{consume.consumer.label}' may process a message twice",
@@ -202,10 +207,11 @@ def _check_writes_outside_broker(consume: Consume) -> Iterator[Hop]:
         return
     # Exactly-once delivery covers only what the broker commits.
     for call in calls_of_message(consume):
-        controls = (call.spec.idempotency, consume.spec.dedupe)
+        duplicate_protections = (call.spec.idempotency, consume.spec.dedupe)
         if not call.writes or call.spec.idempotency not in (None, "none") or is_harmless_target(call):
             continue
-        if "none" not in controls:
+        # Only an explicit `none` proves that the write is unprotected.
+        if "none" not in duplicate_protections:
             yield Undetermined(call, ("idempotency",))
         else:
             yield Breach(

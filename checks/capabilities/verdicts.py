@@ -74,7 +74,9 @@ class Verdict(NamedTuple):
         """Return the routes of the fields that would decide an undetermined hop, or of `requires` if none would."""
         if isinstance(hop, Unknown):
             return hop.fields
-        return (unknown_at(hop.at, *hop.fields) if hop.fields else unknown_at(self.requirement.at, "requires")).fields
+        if hop.fields:
+            return unknown_at(hop.at, *hop.fields).fields
+        return unknown_at(self.requirement.at, "requires").fields
 
 
 def verdicts(system: System, analyses: Analyses) -> Iterator[Verdict]:
@@ -101,12 +103,15 @@ def _check_hops(requirement: Requirement, route: Journey, analyses: Analyses) ->
     """Return the outcomes of all hops for a requirement. Of several outcomes for an element, only the worst count."""
     capability = requirement.capability
     hops = list(rule_of(capability)(requirement, route, analyses)) if capability in RULES else []
+    # A breach carries the breaches by the same hop's other settings. List each of them separately.
     for breach in [hop for hop in hops if isinstance(hop, Breach)]:
         hops += (other._replace(explains=breach.explains, reported=breach.reported) for other in breach.others)
+    # The rules in these modules only find breaches, so `SHOWN_BY` adds the evidence that the capability holds.
     if capability not in RULES or RULES[capability].startswith(_MODULES_NEEDING_PROOF):
         from archlint.checks.capabilities.stated_levels import SHOWN_BY
 
-        hops += SHOWN_BY[capability](route, analyses) if capability in SHOWN_BY else ()
+        if capability in SHOWN_BY:
+            hops += SHOWN_BY[capability](route, analyses)
     # An unrecognised setting may undo a capability that the component otherwise provides.
     for component in [hop.at for hop in hops if isinstance(hop, Satisfied) and isinstance(hop.at, Component)]:
         for owner, setting in unread_settings(component, capability, route):

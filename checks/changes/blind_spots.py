@@ -137,7 +137,7 @@ def manifest_hides_a_finding(manifest: LessStated) -> Iterator[FileFinding]:
         --- # compose.yaml
         services: {web: {image: "web:1", deploy: {replicas: 3}}}
     """
-    if manifest.edit:
+    if manifest.edit:  # set only if the same change introduces the hidden finding
         yield _self_excuse_finding(manifest)
         return
     hidden_text = "a finding" if len(manifest.hidden) == 1 else f"{len(manifest.hidden)} findings, including"

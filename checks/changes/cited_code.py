@@ -77,13 +77,14 @@ def cited_code_changed(code: ChangedCode) -> Iterator[FileFinding]:
     values = listed(code.values)
     edit = "changes from {} to {}".format(*code.numbers) if code.numbers else _EDITS[code.edit]
     old_value = "another value" if code.edit == "replaced" else "it"
-    stake = code.stake
-    consequence = f". {stake.message}" if stake.message else ""
+    # This is the finding that would appear if the declared value no longer held.
+    risk = code.stake
+    consequence = f". {risk.message}" if risk.message else ""
     yield FileFinding(
         at=code.at,
         summary=f"the code for {values} {edit}",
         message=f"The code for {values} {edit}, but the manifest still declares {old_value} "
-        f"({', '.join(code.declared_at)}). If it no longer holds: {stake.code} ({stake.severity}){consequence}",
+        f"({', '.join(code.declared_at)}). If it no longer holds: {risk.code} ({risk.severity}){consequence}",
         remedy=_ways_to_match(code),
     )
 

@@ -64,6 +64,7 @@ def _schedulers_with_new_autoscaler(revisions: Revisions) -> Iterator[Cut]:
         if new.kind in SCALED and may_be_scheduler(new.address, new.part):
             before = guarded.least_replicas(old, revisions.before)
             after = guarded.least_replicas(new, revisions.after)
+            # With an autoscaler, the minimum comes from another field, such as `minReplicas`.
             gains_autoscaler = before.name == "replicas" and after.name != "replicas"
             if gains_autoscaler and guarded.has_one_replica(old, revisions.before):
                 yield Cut("second scheduler", new.address, ValuePair(("spec", "replicas"), before, after, (new.part,)))
@@ -77,11 +78,13 @@ def _cuts_of_backup_jobs(revisions: Revisions) -> Iterator[Cut]:
             if value.keys == ("spec", "schedule") and cut_of(("backup", *value.keys), *_levels(value)):
                 yield Cut("backups", new.address, value)
         if values and dumped_engines(old) - dumped_engines(new):
+            # Point at the edited command if there is one, and otherwise at the last edit.
             commands = (value for value in values if value.keys[-1] in ("command", "args"))
             yield Cut("backups", new.address, next(commands, values[-1]))
 
 
 def _levels(value: ValuePair) -> tuple[str, str]:
+    """Return the old and new value in the normalised form that cuts.tsv matches. An absent value is `NONE`."""
     return _level_or_default(value.before, NONE), _level_or_default(value.after, NONE)
 
 
@@ -155,7 +158,8 @@ def _equals_minimum(value: ValuePair) -> bool:
 def _exceeds_memory(value: ValuePair) -> bool:
     """Return whether the size now reaches the container's memory limit, and did not before."""
     limit = level_of(value.nearest("resources", "limits", "memory") or value.nearest("mem_limit")) or ""
-    old_share, new_share = (ratio("size", limit, level_of(side) or "") or 0 for side in (value.before, value.after))
+    old_share = ratio("size", limit, level_of(value.before) or "") or 0
+    new_share = ratio("size", limit, level_of(value.after) or "") or 0
     return old_share < 1 <= new_share
 
 
@@ -180,10 +184,15 @@ def _has_disks(value: ValuePair) -> bool:
 def _is_filtered(value: ValuePair) -> bool:
     """Return whether the expiry rule applies only to a prefix, a tag or older versions."""
     # Such a filter shows that the author has chosen what may expire.
-    rules = (section for key, section in zip(value.keys, value.sections[1:], strict=False) if "rule" in key.lower())
-    # Comparing a rule with an absent value lists all of its settings.
-    settings = (pair for rule in rules for pair in changed_values(rule.with_value(None), rule) if pair.after.value)
-    return any(word in path_of(pair.keys) for pair in settings for word in _FILTERS)
+    # `sections` starts with the root, so the section under each key is one position later.
+    for key, section in zip(value.keys, value.sections[1:], strict=False):
+        if "rule" not in key.lower():
+            continue
+        # Comparing a rule with an absent value lists all of its settings.
+        for setting in changed_values(section.with_value(None), section):
+            if setting.after.value and any(word in path_of(setting.keys) for word in _FILTERS):
+                return True
+    return False
 
 
 def _follows_port(other: ValuePair, port: ValuePair) -> bool:
@@ -191,6 +200,7 @@ def _follows_port(other: ValuePair, port: ValuePair) -> bool:
     if other is port:
         return False
     numbers = re.findall(r"\d+", other.after.text() or "")
+    # `to_port` is the end of a firewall rule's port range, not the other end of the connection.
     return port.after.text() in numbers and other.keys[-1] not in ("to_port", "ToPort")
 
 
@@ -200,7 +210,8 @@ def _cut_name_if_deleted(thing: Object | Resource) -> str | None:
         return "backups"
     store = store_at(thing.address)
     if isinstance(thing, Resource) and store is not None and any(map(thing.get, store.copy_of)):
-        return "redundancy"
+        return "redundancy"  # it sets an attribute that makes it a replica of another store
+    # cuts.tsv lists a deletion as its type changing from "set" to "none".
     return cut_of([type_of(thing.address)], SET, NONE)
 
 
@@ -231,20 +242,25 @@ def cut_by_deletion(thing: Object | Resource, revisions: Revisions) -> str | Non
     name = _cut_name_if_deleted(thing)
     if name is None or guarded.may_remain(thing, revisions) or guarded.is_replaced(thing, revisions):
         return None
-    if isinstance(thing, Resource) and name == "switched off":
+    if isinstance(thing, Resource) and name == "switched off":  # the resource is a service or function
         return _cut_by_lost_workload(thing, revisions)
     if isinstance(thing, Resource):
         remaining = guarded.remaining_resources(thing, revisions)
-        if remaining is None:
+        if remaining is None:  # something that it referred to is deleted too
             return None
         # Standalone DNS records and permissions are routinely deleted as people and outside services leave.
         if not remaining and name in ("network", "access"):
             return None
         return name
+    loses_workload = _is_deleted_with_a_workload(thing, revisions)
+    return None if loses_workload else name
+
+
+def _is_deleted_with_a_workload(thing: Object, revisions: Revisions) -> bool:
+    """Return whether the change also deletes a workload in the object's namespace."""
     other_deleted = (deleted for deleted in revisions.deleted if isinstance(deleted, Object) and deleted is not thing)
-    loses_workload = any(
+    return any(
         revisions.before.workload_at(deleted.address)
         for deleted in other_deleted
         if deleted.namespace == thing.namespace
     )
-    return None if loses_workload else name

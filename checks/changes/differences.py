@@ -82,7 +82,8 @@ def attribute(resource: Resource, path: str) -> Value | None:
     value = resource.body
     for block in blocks:
         value = value.get(block)
-        if value.part[1] and value.part.is_list:
+        has_second_block = value.part[1] and value.part.is_list
+        if has_second_block:
             return None
         value = value.block()
     return value.get(name)

@@ -17,7 +17,7 @@ from archlint.production.selectors import selector_of
 from archlint.production.workloads import SCALED, SCALED_OBJECT
 
 BUDGET = "PodDisruptionBudget"
-_MINIMUMS = {"HorizontalPodAutoscaler": "minReplicas", SCALED_OBJECT: "minReplicaCount"}
+_MINIMUM_FIELD_BY_AUTOSCALER = {"HorizontalPodAutoscaler": "minReplicas", SCALED_OBJECT: "minReplicaCount"}
 _BACKUP_JOB = re.compile(r"^(?!.*(restore|clean|prune|verify|check)).*backups?(-cron|-job|-cronjob)?$")
 _AUTOSCALING = re.compile(r"(?i)auto_?scal|hpa|keda")
 
@@ -28,14 +28,16 @@ def least_replicas(workload: Object, production: Production) -> Part:
     An absent field means 1.
     """
     scalers = [
-        item for item in (*production.objects.of(*_MINIMUMS), *production.twins) if _is_autoscaler_of(item, workload)
+        item
+        for item in (*production.objects.of(*_MINIMUM_FIELD_BY_AUTOSCALER), *production.twins)
+        if _is_autoscaler_of(item, workload)
     ]
     if not scalers:
         return workload.spec["replicas"]
     folder = posixpath.dirname(workload.file.name)
     # Prefer an autoscaler with the same deploy target, then one in the workload's folder.
     nearest = max(scalers, key=lambda item: (item.target == workload.target, item.file.name.startswith(f"{folder}/")))
-    minimum = nearest.spec[_MINIMUMS[nearest.kind]]
+    minimum = nearest.spec[_MINIMUM_FIELD_BY_AUTOSCALER[nearest.kind]]
     if nearest.kind == SCALED_OBJECT and not minimum:
         # KEDA's `minReplicaCount` defaults to 0.
         return minimum.with_value(0)
@@ -43,7 +45,7 @@ def least_replicas(workload: Object, production: Production) -> Part:
 
 
 def _is_autoscaler_of(scaler: Object, workload: Object) -> bool:
-    if scaler.kind not in _MINIMUMS or not _may_share_namespace(scaler, workload):
+    if scaler.kind not in _MINIMUM_FIELD_BY_AUTOSCALER or not _may_share_namespace(scaler, workload):
         return False
     target = scaler.spec["scaleTargetRef"]
     return (target["kind"].text() or "Deployment", target["name"].text()) == (workload.plain_kind, workload.name)
@@ -64,7 +66,8 @@ def has_autoscaling(section: Part) -> bool:
     # Without an explicit switch, a key for the minimum replica count implies autoscaling.
     keys = (key for mapping in (section, *scalers) for key, _ in mapping.items())
     minimum_keys = (key for key in keys if key.lower().startswith("min"))
-    return any(given_safeguard([key], "2") == "minimum" for key in minimum_keys)  # "2" is only a sample value
+    # The table of safeguards recognises such keys. It needs a value to match, so pass a sample count.
+    return any(given_safeguard([key], level="2") == "minimum" for key in minimum_keys)
 
 
 def attached_to(resource: Resource, production: Production) -> list[Resource]:
@@ -99,6 +102,7 @@ def guarded_resources(guard: Resource, production: Production) -> list[Resource]
 
 
 def has_one_replica(workload: Object, production: Production) -> bool:
+    """Return whether a scalable workload's minimum replica count is 0 or 1. An unset count defaults to 1."""
     minimum = least_replicas(workload, production)
     return workload.kind in SCALED and (not minimum or minimum.integer() in (0, 1))
 
@@ -115,7 +119,11 @@ def may_remain(deleted: Object | Resource, revisions: Revisions) -> bool:
 
 def is_replaced(deleted: Object | Resource, revisions: Revisions) -> bool:
     """Return whether the change adds something of the deleted type. All autoscalers count as one type."""
-    types = _MINIMUMS.keys() if deleted.address.type in _MINIMUMS else {deleted.address.type}
+    types = (
+        _MINIMUM_FIELD_BY_AUTOSCALER.keys()
+        if deleted.address.type in _MINIMUM_FIELD_BY_AUTOSCALER
+        else {deleted.address.type}
+    )
     return any(change.before is None and change.address.type in types for change in revisions.changes)
 
 

@@ -102,24 +102,33 @@ def _unread_value_findings(revisions: Revisions) -> Iterator[FileFinding]:
         if not old_unread_paths.isdisjoint(prefixes):
             continue
         lost_reader = (file, value.path) in old_places
-        names = short_list([f"`{leaf}`" for leaf in value.leaves])
-        is_leftover = lost_reader and not value.has_switch
-        effect = "this toggle no longer works" if lost_reader and value.has_switch else "this setting has no effect"
-        remedy: Remedy = either("Use the key that the chart expects", "Remove the setting")
-        if lost_reader and (successor := renamed_key(value.path, file, revisions)):
-            is_leftover = False
-            effect = f"production falls back to the default for `{successor}`"
-            remedy = f"Rename `{'.'.join(value.path)}` to `{successor}` in this file too."
-        yield FileFinding(
-            at=value.origin,
-            about=Address("helm", "", "value", ".".join(value.path)),
-            key=file.rpartition("/")[2],
-            severity=INFO if is_leftover else WARNING,
-            summary=f"no Helm template uses `{'.'.join(value.path)}`",
-            message=f"No chart template uses {names}{' any more' if lost_reader else ''}, so {effect}",
-            quoted=tuple(value.leaves),
-            remedy=remedy,
-        )
+        yield _unread_value_finding(value, revisions, lost_reader=lost_reader)
+
+
+def _unread_value_finding(value: ChartValue, revisions: Revisions, *, lost_reader: bool) -> FileFinding:
+    """Return the finding for an unused Helm value. `lost_reader` means that a template used it before the change.
+
+    Such a leftover is only info, unless it contains a toggle or the chart now reads it under another key.
+    """
+    file = value.origin.file.name
+    names = short_list([f"`{leaf}`" for leaf in value.leaves])
+    is_leftover = lost_reader and not value.has_switch
+    effect = "this toggle no longer works" if lost_reader and value.has_switch else "this setting has no effect"
+    remedy: Remedy = either("Use the key that the chart expects", "Remove the setting")
+    if lost_reader and (successor := renamed_key(value.path, file, revisions)):
+        is_leftover = False
+        effect = f"production falls back to the default for `{successor}`"
+        remedy = f"Rename `{'.'.join(value.path)}` to `{successor}` in this file too."
+    return FileFinding(
+        at=value.origin,
+        about=Address("helm", "", "value", ".".join(value.path)),
+        key=file.rpartition("/")[2],
+        severity=INFO if is_leftover else WARNING,
+        summary=f"no Helm template uses `{'.'.join(value.path)}`",
+        message=f"No chart template uses {names}{' any more' if lost_reader else ''}, so {effect}",
+        quoted=tuple(value.leaves),
+        remedy=remedy,
+    )
 
 
 def _renamed_variable_finding(renamed: RenamedVariable) -> FileFinding:
@@ -149,8 +158,13 @@ def _unread_values(values: list[ChartValue]) -> list[ChartValue]:
         """Return whether a release reads part of the value, or may read all of it or of a parent section."""
         file = value.origin.file.name
         path = value.path
-        ancestors = ((file, path[: end + 1], state) for end in range(len(path)) for state in ("all", "unknown"))
-        return (file, path, "some") in read_states or not read_states.isdisjoint(ancestors)
+        if (file, path, "some") in read_states:
+            return True
+        for length in range(1, len(path) + 1):
+            section = path[:length]
+            if (file, section, "all") in read_states or (file, section, "unknown") in read_states:
+                return True
+        return False
 
     return [value for value in values if value.read == "nothing" and not is_read(value)]
 
@@ -181,9 +195,10 @@ def _has_braces(value: object) -> bool:
 
 def _passes_values_on(item: Object) -> bool:
     """Return whether the object gives values to another chart, which may evaluate them."""
-    return bool(_KINDS_THAT_PASS_VALUES.search(item.plain_kind)) or any(
-        "values" in key for key, _ in item.part["data"].items()
-    )
+    if _KINDS_THAT_PASS_VALUES.search(item.plain_kind):
+        return True
+    # A ConfigMap may hold them under a key such as `values.yaml`.
+    return any("values" in key for key, _ in item.part["data"].items())
 
 
 def _texts_with_braces(part: Part) -> Iterator[Part]:

@@ -134,9 +134,11 @@ def _may_be_recreated(item: Object) -> bool:
     annotations = item.part["metadata"]["annotations"]
     if not is_certain(item.part["metadata"]["name"]) or annotations.is_unknown:
         return True
-    # A pipeline deletes a plain Job before it applies it.
-    if item.kind == "Job" and ("/templates/" not in f"/{item.file.name}" or item.spec["ttlSecondsAfterFinished"]):
-        return True
+    if item.kind == "Job":
+        is_in_chart = "/templates/" in f"/{item.file.name}"
+        # A pipeline deletes a plain Job before it applies it, and a Job with a TTL deletes itself.
+        if not is_in_chart or item.spec["ttlSecondsAfterFinished"]:
+            return True
     is_marked = any(_RECREATE_ANNOTATION.search(f"{key}={value.text()}") for key, value in annotations.items())
     # A Job in a chart may get a new number in its name with each deploy.
     return is_marked or (item.kind == "Job" and any(map(str.isdigit, item.name)))

@@ -15,7 +15,7 @@ from archlint.production.values import Value
 
 _SHORT_DAYS = 7
 _DEAD_LETTER_KEY = re.compile(r"(?i)redrive_?policy|dead_?letter|destination_?config|event_?invoke_?config")
-_SETTINGS = ("aws_sqs_queue_redrive_policy", "aws_lambda_function_event_invoke_config")
+_TYPES_THAT_CONFIGURE_A_SOURCE = ("aws_sqs_queue_redrive_policy", "aws_lambda_function_event_invoke_config")
 """Resource types that configure dead-lettering for another resource, which is the real source."""
 
 
@@ -49,7 +49,8 @@ def _sources_of(queue: Resource, production: Production) -> Iterator[Resource]:
     for sender in production.resources:
         if receivers.isdisjoint(_failure_targets(sender.body)):
             continue
-        if sender.type in _SETTINGS:
+        if sender.type in _TYPES_THAT_CONFIGURE_A_SOURCE:
+            # A separate resource, such as a redrive policy, refers to both the real source and the queue.
             yield from (source for source in guarded_resources(sender, production) if source is not queue)
         else:
             yield sender

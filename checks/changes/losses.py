@@ -77,11 +77,7 @@ def _describe_remaining_copies(resource: Resource, store: Store, policy: str | N
     """Yield the sentence that says whether a snapshot or backup outlives the store."""
     skip_snapshot = resource.get("skip_final_snapshot")
     is_of_rds = resource.type in _WITH_FINAL_SNAPSHOT
-    if (
-        policy == "Snapshot"
-        or resource.get("final_snapshot").flag()
-        or (resource.get("final_snapshot_identifier") and not (skip_snapshot.flag() or skip_snapshot.is_hidden))
-    ):
+    if policy == "Snapshot" or _requests_final_snapshot(resource):
         yield "A final snapshot is taken"
     elif is_of_rds and (skip_snapshot.flag() or resource.address.format == CLOUDFORMATION):
         keeps_backups = resource.get("delete_automated_backups").flag() is False
@@ -91,6 +87,16 @@ def _describe_remaining_copies(resource: Resource, store: Store, policy: str | N
         yield "A backup is declared, but check that it survives the deletion"
     elif store.kind not in _WITHOUT_BACKUPS:
         yield "No backup is declared"
+
+
+def _requests_final_snapshot(resource: Resource) -> bool:
+    """Return whether the resource enables a final snapshot, or names one and certainly doesn't skip it."""
+    if resource.get("final_snapshot").flag():
+        return True
+    if not resource.get("final_snapshot_identifier"):
+        return False
+    skip_snapshot = resource.get("skip_final_snapshot")
+    return not (skip_snapshot.flag() or skip_snapshot.is_hidden)
 
 
 def describe_dependants(old: Address, revisions: Revisions) -> str:

@@ -197,15 +197,14 @@ def _lost_consumer_finding(field: EditedField) -> FileFinding:
 
 
 def _lost_publisher_finding(field: EditedField) -> FileFinding:
+    topic = field.name
+    consumers = field.shown
     return FileFinding(
         at=field.at,
         rule="publisher",
-        summary=f"'{field.name}' loses its last publisher",
-        message=f"'{field.owner}' was the last publisher to '{field.name}', "
-        f"so {field.shown} will stop receiving its messages",
-        remedy=either(
-            f"Keep publishing to '{field.name}' until its consumers have moved", "Deploy the new publisher first"
-        ),
+        summary=f"'{topic}' loses its last publisher",
+        message=f"'{field.owner}' was the last publisher to '{topic}', so {consumers} will stop receiving its messages",
+        remedy=either(f"Keep publishing to '{topic}' until its consumers have moved", "Deploy the new publisher first"),
     )
 
 
@@ -278,11 +277,16 @@ def _has_lost_port(old: AddressLink, new: AddressLink) -> bool:
     """Return whether the address matched one of its target's ports before the change, and no longer does."""
     matched_before = not old.ports.isdisjoint(old.offered.numbers)
     is_known = bool(new.ports and new.offered.numbers)
-    if not (matched_before and is_known) or not new.ports.isdisjoint(new.offered.numbers | new.offered.possible):
+    if not matched_before or not is_known:
         return False
-    # Unpublishing a port doesn't stop a container from listening on it.
-    has_moved = not new.offered.numbers <= old.offered.numbers
-    return new.offered.is_complete or has_moved or new.ports != old.ports
+    may_still_match = not new.ports.isdisjoint(new.offered.numbers | new.offered.possible)
+    if may_still_match:
+        return False
+    if new.offered.is_complete:  # the target listens on no other ports
+        return True
+    # Unpublishing a port doesn't stop a container from listening on it, so one end must have moved to another port.
+    target_has_new_port = not new.offered.numbers <= old.offered.numbers
+    return target_has_new_port or new.ports != old.ports
 
 
 def _is_reported_as_missing(link: AddressLink, revisions: Revisions) -> bool:
@@ -293,7 +297,7 @@ def _is_reported_as_missing(link: AddressLink, revisions: Revisions) -> bool:
 def _has_lost_host(old: AddressLink, new: AddressLink, after: Links, revisions: Revisions) -> bool:
     """Return whether an address that no longer matches any known target is certainly broken."""
     assert old.target is not None
-    if revisions.reads_less:
+    if revisions.reads_less:  # the host may be in a file that is no longer read
         return False
     if new.host == old.host:
         # CHG003 reports removed Kubernetes and Compose hosts. That leaves platforms, which have no format.
@@ -305,7 +309,8 @@ def _has_lost_host(old: AddressLink, new: AddressLink, after: Links, revisions: 
     # namespace.
     _, _, domain = new.host.partition(".")
     if new.user.format == KUBERNETES and domain:
-        return domain.partition(".")[0] == new.user.scope and not revisions.after.unread
+        namespace, _, _ = domain.partition(".")
+        return namespace == new.user.scope and not revisions.after.unread
     return not domain and not revisions.after.unread
 
 

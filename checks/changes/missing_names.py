@@ -75,7 +75,7 @@ def used_name_removed(revisions: Revisions) -> Iterator[FileFinding]:
     yield from map(_broken_port_finding, broken_ports(revisions))
     broken = list(broken_references(revisions))
     undecided = [use for use in redirected_references(revisions) if not _may_still_exist(use, revisions)]
-    if revisions.reads_less:
+    if revisions.reads_less:  # the targets may be in files that are no longer read
         undecided += broken
     else:
         yield from _missing_name_findings([use for use in broken if not _may_still_exist(use, revisions)], revisions)
@@ -156,7 +156,9 @@ def _may_still_exist(use: Reference, revisions: Revisions) -> bool:
     # Its namespace may only seem to differ, because one of the two objects doesn't set one.
     namesakes = (item for item in revisions.after.objects.of(kind) if item.name == name)
     elsewhere = (item for item in namesakes if item.namespace != use.user.scope)
-    return any(not item.states_namespace or not (user_sets_namespace or "." in use.name) for item in elsewhere)
+    # A host name such as `db.shop` includes its namespace.
+    is_use_namespace_known = user_sets_namespace or "." in use.name
+    return any(not item.states_namespace or not is_use_namespace_known for item in elsewhere)
 
 
 def _namespace_move_note(use: Reference, revisions: Revisions) -> str:

@@ -57,6 +57,7 @@ def plan_destroys_store(production: Production) -> Iterator[FileFinding]:
         store = store_at(deletion.resource.address)
         if store is None or not loses_data(resource, store, "Delete"):
             continue
+        # A certificate that is created before the old one is deleted is only renewed.
         if store.kind == "certificate" and resource.creates_first:
             continue
         names = short_list([f"`{name}`" for name in deletion.attributes])

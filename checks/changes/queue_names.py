@@ -67,19 +67,29 @@ def abandoned_queues(revisions: Revisions) -> Iterator[AbandonedQueue]:
     after = revisions.after.links
     if before is None or after is None or revisions.reads_less:
         return
-    pairs = list(paired(before.queue_names, after.queue_names, revisions))
-    renamed = {name for old, new in pairs if new.queues - old.queues for name in old.queues - new.queues}
-    drafted = {name for setting in before.queue_names if setting.is_drafted for name in setting.queues}
+    renamed = _renamed_queues(before, after, revisions)
+    checked_elsewhere = {name for setting in before.queue_names if setting.is_drafted for name in setting.queues}
     new_users = _running_users(after)
     for name, old_users in _running_users(before).items():
         remaining = new_users.get(name, {})
         is_still_connected = len(remaining) >= 2 or len(remaining) >= len(old_users)
-        if is_still_connected or name in renamed or name in drafted:
+        if is_still_connected or name in renamed or name in checked_elsewhere:
             continue
-        former = next(setting for user, setting in old_users.items() if revisions.new_address(user) not in remaining)
+        lost_setting = next(
+            setting for user, setting in old_users.items() if revisions.new_address(user) not in remaining
+        )
         # The code of an application may still enqueue jobs that no worker's command names now.
-        if remaining or (former.name in _FLAGS_OF_WORKERS and after.has_consumers):
-            yield AbandonedQueue(name, former, next(iter(remaining.values()), None))
+        if remaining or (lost_setting.name in _FLAGS_OF_WORKERS and after.has_consumers):
+            yield AbandonedQueue(name, lost_setting, next(iter(remaining.values()), None))
+
+
+def _renamed_queues(before: Links, after: Links, revisions: Revisions) -> set[str]:
+    """Return the queue names that a setting drops while it gains another name."""
+    renamed: set[str] = set()
+    for old, new in paired(before.queue_names, after.queue_names, revisions):
+        if new.queues - old.queues:
+            renamed.update(old.queues - new.queues)
+    return renamed
 
 
 def _running_users(links: Links) -> dict[str, dict[Address, QueueNames]]:

@@ -59,7 +59,7 @@ def safeguard_removed(change: Change[Resource], revisions: Revisions) -> Iterato
     if store is None or Guess.UNREAD in (old.guess, new.guess):
         return
     if removed := dict(_removed_safeguards(old, new, store)):
-        if Guess.UNDECIDED in (old.guess, new.guess):
+        if Guess.UNDECIDED in (old.guess, new.guess):  # an unknown value decides whether it is deployed
             raise Unknown(*(key_in_file(name, origin) for name, origin in removed.items()))
         names = " and ".join(f"`{name}`" for name in removed)
         yield FileFinding(

@@ -32,19 +32,20 @@ def renamed_variables(revisions: Revisions) -> Iterator[RenamedVariable]:
     """Yield the Terraform variables that the change renames in the module or in its values, but not in both."""
     # Terraform only warns about a value without a variable, and uses the default for a variable without a value.
     base_roots = {revisions.moved(Address(TERRAFORM, root.folder)).scope: root for root in revisions.before.variables}
-    for new in revisions.after.variables:
-        old = base_roots.get(new.folder)
-        if old is None:
+    for new_root in revisions.after.variables:
+        old_root = base_roots.get(new_root.folder)
+        if old_root is None:
             continue
         newly_defaulted = {
-            name: new.declared[name] for name in sorted(_variables_at_default(new) - _variables_at_default(old))
+            name: new_root.declared[name]
+            for name in sorted(_variables_at_default(new_root) - _variables_at_default(old_root))
         }
-        for name in sorted(_undeclared_variables(new) - _undeclared_variables(old)):
-            if name not in old.given and any(name in root.declared for root in revisions.after.variables):
+        for name in sorted(_undeclared_variables(new_root) - _undeclared_variables(old_root)):
+            if name not in old_root.given and any(name in root.declared for root in revisions.after.variables):
                 continue  # it is added for another root that shares the file
-            value = new.given[name]
-            if declared := _successor_name(name, value, old.declared.get(name), newly_defaulted):
-                yield RenamedVariable(Address(TERRAFORM, new.folder, "var", name), value.origin, declared)
+            value = new_root.given[name]
+            if successor := _successor_name(name, value, old_root.declared.get(name), newly_defaulted):
+                yield RenamedVariable(Address(TERRAFORM, new_root.folder, "var", name), value.origin, successor)
 
 
 def renamed_inputs(revisions: Revisions) -> Iterator[str]:
@@ -75,18 +76,19 @@ def renamed_key(path: Path, file: str, revisions: Revisions) -> str | None:
 
     Also return None if production gets the same value from the new key's default.
     """
-    old = _chart_with(file, revisions.before.charts)
-    new = _chart_with(file, revisions.after.charts)
-    if old is None or new is None:
+    old_chart = _chart_with(file, revisions.before.charts)
+    new_chart = _chart_with(file, revisions.after.charts)
+    if old_chart is None or new_chart is None:
         return None
-    overrides = [layer for layer in new.layers if layer is not new.defaults]
-    defaults = {}
-    for read_path in sorted(new.read - old.read):
+    overrides = [layer for layer in new_chart.layers if layer is not new_chart.defaults]
+    # The candidates are the keys that the chart has started to read, and that no values file overrides.
+    candidate_defaults = {}
+    for read_path in sorted(new_chart.read - old_chart.read):
         keys = [key for key in read_path if key]
         if not any(layer.at(*keys) for layer in overrides):
             for prefix in (keys[: len(path)], keys):  # the whole section may be renamed
-                defaults[".".join(prefix)] = new.defaults.at(*prefix)
-    return _successor_name(".".join(path), old.values.at(*path), old.defaults.at(*path), defaults)
+                candidate_defaults[".".join(prefix)] = new_chart.defaults.at(*prefix)
+    return _successor_name(".".join(path), old_chart.values.at(*path), old_chart.defaults.at(*path), candidate_defaults)
 
 
 def _chart_with(file: str, charts: Mapping[str, RenderedChart]) -> RenderedChart | None:

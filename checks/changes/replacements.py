@@ -14,9 +14,15 @@ from archlint.production.safeguards import NONE
 from archlint.production.stores import Store
 from archlint.production.values import Value
 
-_COPIED_FROM = ("snapshot_identifier", "snapshot_id", "restore_to_point_in_time", "global_cluster_identifier", "clone")
+_RESTORE_ATTRIBUTES = (
+    "snapshot_identifier",
+    "snapshot_id",
+    "restore_to_point_in_time",
+    "global_cluster_identifier",
+    "clone",
+)
 """Attributes that create a store from another store. It then has that store's attributes, not the defaults."""
-_ENCRYPTED_WITH = {
+_OTHER_DEFAULT_WHEN = {
     "storage_encrypted": ("engine_mode", "serverless"),
     "at_rest_encryption_enabled": ("engine", "valkey"),
 }
@@ -32,13 +38,14 @@ def replacing_edits(
         if values is None:
             continue
         before, after = _with_default(old, name, *values)
+        # A rule for these specific values comes first. None means that there is no such rule.
         replaces = None
+        # If the resource is only guessed, as in an unread module, an absent value proves nothing.
         if old.guess is None or (before and after):
             replaces = _replaces_by_value(store, name, before, after)
         if replaces is None and name in store.replaced_by:
-            replaces = _values_differ(before, after, store.replaced_by[name]) or _refers_to_another_resource(
-                *values, revisions
-            )
+            comparison = store.replaced_by[name]
+            replaces = _values_differ(before, after, comparison) or _refers_to_another_resource(*values, revisions)
         if replaces:
             yield name, *values
 
@@ -76,6 +83,7 @@ def _with_default(old: Resource, name: str, before: Value, after: Value) -> tupl
     filled = Value(before.part.with_value(default.text), before.known)
     if after and not before:
         return filled, after
+    # A default that applies only at creation doesn't come back when the attribute is removed.
     if before and not after and not default.is_initial:
         return before, filled
     return before, after
@@ -86,16 +94,20 @@ def _takes_default(resource: Resource, name: str) -> bool:
     # A module that is not read has its own defaults. CloudFormation compares templates, not values.
     if resource.address.format != TERRAFORM or resource.guess or not resource.is_complete:
         return False
-    if name in _ENCRYPTED_WITH:
-        key, word = _ENCRYPTED_WITH[name]
+    # Some engines have another default. For example, serverless databases are encrypted.
+    if name in _OTHER_DEFAULT_WHEN:
+        key, word = _OTHER_DEFAULT_WHEN[name]
         if resource.get(key).text() == word:
             return False
-    return not resource.get(*_COPIED_FROM)
+    # A clone or restored snapshot inherits the value from its source.
+    return not resource.get(*_RESTORE_ATTRIBUTES)
 
 
 def _replaces_by_value(store: Store, name: str, before: Value, after: Value) -> bool | None:
     """Return whether a rule for this specific old and new value forces replacement, or None without such a rule."""
-    old = before.template() if before and not after else _lowercase_text(before)
+    is_removed = before and not after
+    # A removed value may refer to another resource. It then has no plain text, only a template such as `${id}`.
+    old = before.template() if is_removed else _lowercase_text(before)
     new = _lowercase_text(after)
     if old is None or new is None or old == new:
         return None
@@ -121,6 +133,7 @@ def _values_differ(before: Value, after: Value, comparison: str) -> bool:
         spelling = _normalised_spelling(before.text())
         if spelling and spelling == _normalised_spelling(after.text()):
             return False
+    # The literal "none" equals an absent or empty value, so only a reference or another text differs from it.
     if before.text() == NONE:
         return bool(after.targets() or after.texts()) and after.text() != NONE
     adds_or_removes_reference = bool(before) != bool(after) and bool((before or after).targets())
@@ -133,10 +146,14 @@ def _refers_to_another_resource(before: Value, after: Value, revisions: Revision
     # new ID.
     old = revisions.before.identified_by(before)
     new = revisions.after.identified_by(after)
-    if new is None or (before and (old is None or old.type != new.type)):
+    if new is None:
         return False
-    is_created = any(change.after is new and change.before is None for change in revisions.resources)
-    return is_created if old is None else revisions.new_address(old.address) != new.address
+    if before and (old is None or old.type != new.type):
+        return False  # the old value may be another way to write the same ID
+    if old is None:
+        # The attribute wasn't set, so it certainly differs only if the change creates its target.
+        return any(change.after is new and change.before is None for change in revisions.resources)
+    return revisions.new_address(old.address) != new.address
 
 
 def _normalised_spelling(text: str | None) -> str:

@@ -52,7 +52,9 @@ def _definitions(use: Origin, helpers: Sequence[SourceFile]) -> Iterator[Origin]
         return
     for file in (use.file, *helpers):
         for definition in _DEFINITION.finditer(file.text):
-            if definition[1] in included:
+            template_name = definition[1]
+            if template_name in included:
+                # The match runs up to the next `define`, so cut it at its last `end`.
                 last_end = file.text.rfind("end", *definition.span())
                 yield Origin(file, definition.start(), max(last_end, definition.start()))
 

@@ -28,11 +28,14 @@ from archlint.production.safeguards import type_of
 
 def edited_unknown_safeguards(revisions: Revisions) -> Iterator[str]:
     """Yield "KEY in FILE" for each edited input of a safeguard whose value is unknown in both revisions."""
-    for old, new in _provenance_pairs(revisions):
-        for keys, feeds in old.items():
+    for old_inputs_by_path, new_inputs_by_path in _provenance_pairs(revisions):
+        for keys, old_inputs in old_inputs_by_path.items():
             # A key that is deleted from an unknown section is still unknown.
-            if any(keys[:length] in new for length in range(1, len(keys) + 1)):
-                yield from (key_in_file(keys[-1], feed.origin) for feed in _differing(feeds, new.get(keys, ())))
+            is_still_unknown = any(keys[:length] in new_inputs_by_path for length in range(1, len(keys) + 1))
+            if not is_still_unknown:
+                continue
+            for edited_input in _differing(old_inputs, new_inputs_by_path.get(keys, ())):
+                yield key_in_file(keys[-1], edited_input.origin)
 
 
 def _differing(old: Sequence[Feed], new: Sequence[Feed]) -> list[Feed]:
@@ -46,6 +49,7 @@ def _differing(old: Sequence[Feed], new: Sequence[Feed]) -> list[Feed]:
 
 def _provenance_pairs(revisions: Revisions) -> Iterator[tuple[Provenance, Provenance]]:
     """Yield the old and new provenance of each resource, object, release and service that both revisions have."""
+    # A provenance maps each unknown value to its inputs. A tracer computes one resource's provenance on demand.
     for address, trace_old in tracers_of(revisions.before).items():
         old = trace_old()
         if not old:
@@ -62,6 +66,7 @@ def _provenance_pairs(revisions: Revisions) -> Iterator[tuple[Provenance, Proven
 
 
 def _provenance_of_object(item: Object, production: Production) -> Provenance:
+    """Return what each unknown safeguard in the object's `spec` is computed from, by key path."""
     if is_certain(item.spec):
         return {}
     releases = [inputs for inputs in production.inputs if item.name in inputs.object_names]
@@ -69,11 +74,15 @@ def _provenance_of_object(item: Object, production: Production) -> Provenance:
 
 
 def _provenance_of_inputs(inputs: Inputs) -> Provenance:
-    return provenance_from(_placeholders(inputs.values, (type_of(inputs.address),), ()))
+    """Return what each unknown safeguard among a release's or service's values is computed from, by key path."""
+    return provenance_from(_placeholders(inputs.values, keys=(type_of(inputs.address),), releases=()))
 
 
 def _placeholders(section: Part, keys: Keys, releases: Sequence[Inputs]) -> Iterator[tuple[Keys, Iterable[Feed]]]:
-    """Yield the path and inputs of each safeguard that a placeholder hides. `releases` may have rendered it."""
+    """Yield the key path of each safeguard whose value is unknown, and the inputs that it is computed from.
+
+    `keys` is the path of `section`. `releases` are the Helm releases that may have rendered it.
+    """
     for item in section.each():
         yield from _placeholders(item, keys, releases)
     for key, part in section.items():
@@ -81,6 +90,7 @@ def _placeholders(section: Part, keys: Keys, releases: Sequence[Inputs]) -> Iter
             continue
         path = (*keys, key)
         if part.is_mapping or part.is_list:
-            yield from () if is_disabled(part) else _placeholders(part, path, releases)
+            if not is_disabled(part):
+                yield from _placeholders(part, path, releases)
         elif is_safeguard(path):
             yield path, [feed_of(part), *template_feeds(section.written_key(key), releases)]

@@ -68,7 +68,7 @@ def resource_values(old: Resource, new: Resource) -> list[ValuePair]:
         return []
     attributes = changed_values(old.body.part, new.body.part)
     applied = [value for value in attributes if not is_ignored(new, path_of(value.keys))]
-    if old.guess or new.guess:
+    if old.guess or new.guess:  # the lifecycle settings of a guessed resource are uncertain
         return applied
     return [*applied, *changed_values(_deploy_rules(old), _deploy_rules(new))]
 
@@ -81,6 +81,7 @@ def _deploy_rules(resource: Resource) -> Part:
     # CHG006 checks the protection of stores.
     if store_at(resource.address) is None:
         rules.put("prevent_destroy", body.with_value(resource.prevents_destroy))
+    # Ignoring `desired_count` or `desired_capacity` keeps a deploy from undoing autoscaling.
     if any("desired" in path for path in resource.ignored or ()):
         rules.put("ignore_changes", body.with_value("the desired count"))
     if resource.policies is not None:
@@ -108,7 +109,10 @@ def _changed_below(outer: ValuePair) -> Iterator[ValuePair]:
             # In `{name: MIN_REPLICAS, value: 3}`, the real key is the name.
             name = _name_of(outer.before or outer.after) if key in _VALUES else None
             inner = _child_pair(outer, name or key, _value_at_key(outer.before, key), _value_at_key(outer.after, key))
-            yield from _changed_probe(inner) if is_probe(key) else _changed_at_and_below(inner)
+            if is_probe(key):
+                yield from _changed_probe(inner)
+            else:
+                yield from _changed_at_and_below(inner)
 
 
 def _changed_at_and_below(pair: ValuePair) -> Iterator[ValuePair]:
@@ -162,13 +166,15 @@ def _changed_settings(outer: ValuePair) -> Iterator[ValuePair]:
             before = before[:1]
         is_reordered = Counter(part.value for part in before) == Counter(part.value for part in after)
         if len(before) == len(after) and not is_reordered:
-            pairs = (_child_pair(outer, name, *sides) for sides in zip(before, after, strict=True))
-            yield from (pair for pair in pairs if pair.before.value != pair.after.value)
+            for old_value, new_value in zip(before, after, strict=True):
+                if old_value.value != new_value.value:
+                    yield _child_pair(outer, name, old_value, new_value)
 
 
 def _replaced_scalar(lists: ValuePair) -> Iterator[ValuePair]:
     """Yield the pair if exactly one scalar of a list is replaced by another, as in `[on-demand]` to `[spot]`."""
-    old, new = ({item.text(): item for item in side.each() if item.text()} for side in (lists.before, lists.after))
+    old = {item.text(): item for item in lists.before.each() if item.text()}
+    new = {item.text(): item for item in lists.after.each() if item.text()}
     removed = old.keys() - new.keys()
     added = new.keys() - old.keys()
     if len(removed) == len(added) == 1:

@@ -34,7 +34,7 @@ def key_in_words(value: ValuePair) -> str:
 def edit_in_words(address: Address, value: ValuePair) -> EditInWords:
     """Return the edit in words, such as "changes from 3 to 1 (the default)".
 
-    Use it only for values that a table of the knowledge names.
+    It quotes the values, so use it only for keys that a table such as safeguards.tsv lists.
     """
     if _may_be_secret(address, value):
         return EditInWords("changes")
@@ -44,9 +44,10 @@ def edit_in_words(address: Address, value: ValuePair) -> EditInWords:
     after = _value_in_words(value.after) if value.after else absent
     if after == NONE:
         return EditInWords("is removed")
+    # Something that wasn't a plain switch, such as a health check, has been turned off.
     if after == OFF and value.after.value == OFF and level_of(value.before) != ON:
         return EditInWords("is now disabled")
-    if after is None:
+    if after is None:  # it is unknown or can't be quoted
         return EditInWords("changes")
     if before is None or before == NONE:
         return EditInWords(f"is now {after}", (after,))
@@ -65,6 +66,7 @@ def _value_in_words(part: Part) -> str | None:
     level = level_of(part)
     if level is None:
         return None
+    # A single block has the level `SET`, and a list has a level such as "3 items".
     if level in (SET, "1 items"):
         return "1 item"
     text = part.text() or level

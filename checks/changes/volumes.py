@@ -30,7 +30,9 @@ def object_findings(old: Object, new: Object | None, is_renamed: bool, revisions
         yield from _shrunk_volume_findings(old, new)
     elif old.kind == "StatefulSet" and old.spec["volumeClaimTemplates"][0].is_mapping:
         yield from _stateful_set_findings(old, new, revisions)
-    elif (store := store_at(old.address)) and not _is_kept(old) and (new or not revisions.is_out_of_sight(old)):
+    elif (store := store_at(old.address)) and not _is_kept(old):
+        if not new and revisions.is_out_of_sight(old):
+            return  # it may still be deployed from a file that isn't read
         event = "is removed from the configuration, so the next deploy deletes it"
         if new:
             event = (

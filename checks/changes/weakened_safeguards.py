@@ -120,6 +120,10 @@ def safeguard_weakened(change: Revisions | EditedField) -> Iterator[FileFinding]
 
 
 def _field_finding(field: EditedField) -> FileFinding:
+    """Return the finding for a manifest edit that weakens the safeguard `field.name`.
+
+    A deleted field is checked as if it had the value `field.worst`. `field.shown` describes the resulting risk.
+    """
     if field.is_deleted:
         condition = f"If that means {field.worst}" if field.worst else "If it was removed in production too"
         harm = HARMS.get(field.name, f"the change adds this risk: {field.shown}")
@@ -142,7 +146,8 @@ def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
         yield from _deleted_safeguard_findings(thing, revisions)
     all_weakenings = list(weakenings(revisions))
     yield from (_weakening_finding(weakening, revisions) for weakening in all_weakenings if weakening.is_certain)
-    # A deleted block has no default of its own, so the switch inside it decides.
+    # An uncertain weakening makes the result unknown, unless that safeguard is already reported there.
+    # For example, a deleted block has no known default, but the switch inside it does.
     reported = {(weakening.address, weakening.safeguard) for weakening in all_weakenings if weakening.is_certain}
     undecided = (
         weakening.value for weakening in all_weakenings if (weakening.address, weakening.safeguard) not in reported
@@ -183,10 +188,11 @@ def _weakening_finding(weakening: Weakening, revisions: Revisions) -> FileFindin
 
 def _deleted_safeguard_findings(guard: Object | Resource, revisions: Revisions) -> Iterator[FileFinding]:
     """Yield a finding if a safeguard, such as a disruption budget, is deleted while what it protects remains."""
-    if isinstance(guard, Resource) and guard.address.format == COMPOSE:
+    if isinstance(guard, Resource) and guard.address.format == COMPOSE:  # a Compose resource is a volume mount
         yield from _lost_volume_findings(guard, revisions)
         return
-    safeguard = weakened_safeguard([type_of(guard.address)], SET, NONE)
+    # safeguards.tsv lists a deletion as its type changing from "set" to "none".
+    safeguard = weakened_safeguard([type_of(guard.address)], before=SET, after=NONE)
     if safeguard is None or guarded.may_remain(guard, revisions):
         return
     exposed: Sequence[Object | Resource]
@@ -214,7 +220,8 @@ def _lost_volume_findings(volume: Resource, revisions: Revisions) -> Iterator[Fi
     address = revisions.moved(volume.address)
     changes = [change for change in revisions.resources if change.after and change.address.scope == address.scope]
     service_changes = [change for change in changes if change.address.name == address.name]
-    if service_changes and all(change.before is not None for change in service_changes):
+    gains_mount = any(change.before is None for change in service_changes)
+    if service_changes and not gains_mount:
         yield FileFinding(
             at=volume.origin,
             about=volume.address,
@@ -248,7 +255,9 @@ def _exposed_resources(guard: Resource, safeguard: str, revisions: Revisions) ->
     The list is empty if a resource that `guard` refers to is deleted too, or if something replaces `guard`.
     """
     is_suspended = guard.at("versioning_configuration", "status").text() not in (None, "Enabled")
-    if is_suspended or guard.type.endswith("_snapshot") or guarded.is_replaced(guard, revisions):
+    if is_suspended or guard.type.endswith("_snapshot"):
+        return []  # suspended versioning and a one-off snapshot give no ongoing protection
+    if guarded.is_replaced(guard, revisions):
         return []
     remaining = guarded.remaining_resources(guard, revisions) or []
     if safeguard == "alarm":

@@ -65,33 +65,40 @@ def weakenings(revisions: Revisions) -> Iterator[Weakening]:
 
 
 def _object_weakenings(old: Object, new: Object, revisions: Revisions) -> Iterator[Weakening]:
+    """Yield the safeguards that an edit of a Kubernetes object weakens, unless the object is scaled to 0."""
     if new.spec["replicas"].integer() == 0:
         return
     values = object_values(old, new)
     if new.kind in SCALED:
-        values = [*_changed_replica_count(old, new, revisions), *(value for value in values if value.keys != _REPLICAS)]
+        # Compare the effective minimum, which may be an autoscaler's, instead of `spec.replicas`.
+        other_values = [value for value in values if value.keys != _REPLICAS]
+        values = [*_changed_replica_count(old, new, revisions), *other_values]
+    # If the object's chart wasn't read, its defaults are unknown, and only key names suggest a weakening.
     is_unread = Guess.UNREAD in (old.part[GUESS].text(), new.part[GUESS].text())
     yield from _all_unavailable_weakenings(new, values, revisions)
     if guarded.is_backup_job(new):
         suspended = (value for value in values if value.keys == ("spec", "suspend") and value.after.flag())
         yield from (Weakening("backups", new.address, value, is_certain=True) for value in suspended)
     for weakening in _weakenings_among(new.address, values, knows_defaults=not is_unread):
-        if weakening.safeguard not in _SAFEGUARDS_OF_SEVERAL_REPLICAS or not _guards_one_replica(new, revisions):
-            yield replace(weakening, is_by_name=is_unread)
+        if weakening.safeguard in _SAFEGUARDS_OF_SEVERAL_REPLICAS and _guards_one_replica(new, revisions):
+            continue
+        yield replace(weakening, is_by_name=is_unread)
 
 
 def _all_unavailable_weakenings(item: Object, values: Iterable[ValuePair], revisions: Revisions) -> Iterator[Weakening]:
     """Yield a weakening if `maxUnavailable` now reaches the number of replicas, which is as weak as 100%."""
     for value in values:
         # Find which safeguard this key would weaken at 100%, if any.
-        safeguard = weakened_safeguard((type_of(item.address), *value.keys), "1", "100%")
+        safeguard = weakened_safeguard((type_of(item.address), *value.keys), before="1", after="100%")
         if safeguard is None:
             continue
         workloads = guarded.guarded_objects(item, revisions.after) or [item]
         counts = [guarded.least_replicas(workload, revisions.after) for workload in workloads]
         # An unknown replica count is treated as infinite, so it's never reached.
-        total = sum((count or value.nearest("replicas")).integer() or math.inf for count in counts)
-        if (value.before.integer() or 1) < total <= (value.after.integer() or 0):
+        replicas = sum((count or value.nearest("replicas")).integer() or math.inf for count in counts)
+        old_max_unavailable = value.before.integer() or 1
+        new_max_unavailable = value.after.integer() or 0
+        if old_max_unavailable < replicas <= new_max_unavailable:
             yield Weakening(safeguard, item.address, value, is_certain=True)
 
 
@@ -100,7 +107,9 @@ def _changed_replica_count(old: Object, new: Object, revisions: Revisions) -> It
     before = guarded.least_replicas(old, revisions.before)
     after = guarded.least_replicas(new, revisions.after)
     # If fewer files are read after the change, an autoscaler may be in one of the unread files.
-    may_hide_autoscaler = revisions.reads_less and after.name == "replicas" and (before.name != "replicas" or not after)
+    had_autoscaler = before.name != "replicas"
+    has_autoscaler = after.name != "replicas"
+    may_hide_autoscaler = revisions.reads_less and not has_autoscaler and (had_autoscaler or not after)
     if before.value != after.value and not may_hide_autoscaler:
         yield ValuePair(_REPLICAS, before, after, (new.spec,))
 
@@ -112,13 +121,14 @@ def _guards_one_replica(item: Object, revisions: Revisions) -> bool:
 
 
 def _resource_weakenings(old: Resource, new: Resource, revisions: Revisions) -> Iterator[Weakening]:
+    """Yield the safeguards that an edit of an infrastructure resource weakens."""
     values = (value for value in resource_values(old, new) if _is_checked_here(value, new))
+    # If the resource's module wasn't fully read, an absent value may not mean the provider's default.
     is_unread = any(resource.guess in (Guess.UNREAD, Guess.STAND_IN) for resource in (old, new))
     for weakening in _weakenings_among(new.address, values, knows_defaults=new.is_complete and not is_unread):
-        if not _is_overruled(weakening, new, revisions) and not _names_retired_dead_letter_queue(
-            weakening, old, revisions
-        ):
-            yield replace(weakening, is_by_name=new.guess is Guess.UNREAD)
+        if _is_overruled(weakening, new, revisions) or _names_retired_dead_letter_queue(weakening, old, revisions):
+            continue
+        yield replace(weakening, is_by_name=new.guess is Guess.UNREAD)
 
 
 def _is_checked_here(value: ValuePair, resource: Resource) -> bool:
@@ -137,10 +147,10 @@ def _is_overruled(weakening: Weakening, resource: Resource, revisions: Revisions
     attached = guarded.attached_to(resource, revisions.after)
     if weakening.safeguard == "copies":
         return any(other.type == "aws_appautoscaling_target" for other in attached)
+    if weakening.value.after:  # only a removed value can have moved to a separate resource
+        return False
     settings = (other for other in attached if other.type.startswith(f"{resource.type}_"))
-    return not weakening.value.after and any(
-        provides_safeguard(other.body.part, weakening.safeguard) for other in settings
-    )
+    return any(provides_safeguard(other.body.part, weakening.safeguard) for other in settings)
 
 
 def _names_retired_dead_letter_queue(weakening: Weakening, old: Resource, revisions: Revisions) -> bool:
@@ -158,6 +168,7 @@ def provides_safeguard(tree: Part, safeguard: str) -> bool:
 
 
 def _added_safeguards(values: Iterable[ValuePair]) -> set[str | None]:
+    """Return the safeguards provided by values that were absent or "none" before. Other new values add None."""
     added = (value for value in values if not value.before or level_of(value.before) == NONE)
     return {given_safeguard(value.keys, level_of(value.after) or "") for value in added}
 
@@ -173,6 +184,7 @@ def _input_weakenings(old: Inputs, new: Inputs, revisions: Revisions) -> Iterato
         if not new.is_rendered:
             yield replace(weakening, is_by_name=True)
         elif weakening.is_certain and weakening.safeguard in _HIDDEN_BY_RENDERING and _changes_objects(revisions):
+            # A rendered chart is checked through its objects, except for the safeguards that those don't show.
             yield weakening
 
 
@@ -198,7 +210,10 @@ def _weakenings_among(address: Address, changed: Iterable[ValuePair], *, knows_d
         if before is None and not is_deleted:  # setting a previously unknown value weakens nothing
             continue
         safeguard = weakened_safeguard((type_of(address), *value.keys), before, after)
-        if safeguard is None or (after in (NONE, None) and safeguard in added):  # another key provides it now
+        if safeguard is None:
             continue
-        if safeguard != "copies" or not guarded.has_autoscaling(value.section):
-            yield Weakening(safeguard, address, value, is_certain=None not in (before, after))
+        if after in (NONE, None) and safeguard in added:  # another key provides it now
+            continue
+        if safeguard == "copies" and guarded.has_autoscaling(value.section):  # the autoscaler overrules the count
+            continue
+        yield Weakening(safeguard, address, value, is_certain=None not in (before, after))

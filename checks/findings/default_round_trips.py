@@ -39,13 +39,14 @@ def with_default_round_trips(function: _Check[_Subject]) -> _Check[_Subject]:
 
 
 def _findings_by_default(function: _Check[_Subject], subject: _Subject, analyses: Analyses) -> Iterator[Finding]:
-    reading = with_typical_round_trips(analyses, subject.system)
-    if reading is None:
+    """Run the check with typical round trips between cloud regions, and add that assumption to each finding."""
+    with_defaults = with_typical_round_trips(analyses, subject.system)
+    if with_defaults is None:
         return
-    typical, defaults = reading
+    typical_analyses, round_trips = with_defaults
     with unless_undecided():
-        for finding in function(subject, typical):
-            yield replace(finding, assumes="; ".join(filter(None, (finding.assumes, _describe(defaults)))))
+        for finding in function(subject, typical_analyses):
+            yield replace(finding, assumes="; ".join(filter(None, (finding.assumes, _describe(round_trips)))))
 
 
 def _describe(defaults: Mapping[tuple[str, str], float]) -> str:

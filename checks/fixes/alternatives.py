@@ -76,8 +76,9 @@ def in_brackets(fields: Sequence[str], *components: Component) -> Remedy:
         return ""
     imported = [component for component in components if component.is_imported]
     declared = [component for component in components if not component.is_imported]
-    # Edits of deployment files have no text here, but still need their precautions.
-    in_files = joined("", (manual_step("", changes=field, at=at) for field in fields for at in imported))
+    # An imported component is edited in its deployment files. Its steps have no text, but select the precautions.
+    silent_steps = [manual_step("", changes=field, at=component) for field in fields for component in imported]
+    in_files = joined("", silent_steps)
     if not declared:
         return in_files
     return in_files + " (" + joined(", ", (quoted_on_each(field, declared) for field in fields)) + ")"

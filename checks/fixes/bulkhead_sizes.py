@@ -27,8 +27,10 @@ def limit_waiting(call: Call, most: int, analyses: Analyses) -> Remedy:
     """
     workers = int(stated(call.caller.spec, "capacity.concurrency"))
     processes = of_processes(call.caller)
+    # Leave room for twice the calls that are in flight at a healthy peak.
     needed = max(1, math.ceil(2 * _busy_in_one_instance(call, analyses)))
-    size = max(min(int(FEW * workers), most), needed)
+    half_of_workers = int(FEW * workers)
+    size = max(min(half_of_workers, most), needed)
     if size > most:
         return ""
     # A library's bulkhead is per process, so divide the size if each process still gets enough.
@@ -52,13 +54,15 @@ def fewest_at_peak(service: Component, analyses: Analyses) -> int:
     exact = analyses.capacity.instances_at_peak(service)
     if isinstance(exact, Known):
         return max(1, exact.value)
-    size = scale(service)
-    if not isinstance(size, Known):
+    scaling = scale(service)
+    if not isinstance(scaling, Known):
         return 1
-    rate = rate_of_one(service)
-    if not isinstance(rate, Known):
-        return max(1, size.value.most)
-    return max(1, replace(size.value, target=HEADROOM).at(analyses.load.at_least(service), rate.value) or 1)
+    rate_per_instance = rate_of_one(service)
+    if not isinstance(rate_per_instance, Known):
+        return max(1, scaling.value.most)
+    autoscaler = replace(scaling.value, target=HEADROOM)
+    peak_load = analyses.load.at_least(service)
+    return max(1, autoscaler.at(peak_load, rate_per_instance.value) or 1)
 
 
 def _busy_in_one_instance(call: Call, analyses: Analyses) -> float:

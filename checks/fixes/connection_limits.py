@@ -42,11 +42,16 @@ def _documented_limit(server: Component, analyses: Analyses) -> tuple[Limit | No
     # A managed service without a limit of its own still runs its engine.
     limits = limits or [limit for limit in subject.technology.limits if limit.measure == measure and limit.if_set]
     limit = max(limits, key=lambda limit: limit.raisable, default=None)
-    return limit, Maximum() if limit is None else maximum_of(subject, limit)
+    if limit is None:
+        return None, Maximum()
+    return limit, maximum_of(subject, limit)
 
 
 def _key_of_limit(server: Component, limit: ConnectionLimit) -> str:
-    """Return the field of the manifest, or the key of the technology where deployment files declare it."""
+    """Return what to call the limit in advice: its manifest field, such as `connections.max`.
+
+    If deployment files set it, return the technology's own key instead, such as `max_connections`.
+    """
     technology = known_technology(server) if server.has_imported(limit.field) else None
     defaults = technology.defaults if technology else ()
     return next((default.key for default in defaults if default.field == limit.field and default.key), limit.field)

@@ -45,6 +45,7 @@ def for_consumer(consume: Consume, *, limits_deliveries: bool = True) -> Remedy:
 
 
 def for_topic(topic: Topic) -> Remedy:
+    """Return advice to give the topic a dead-letter queue, or its broker's alternative to one."""
     if advice := without_a_queue(topic):
         return f"Limit delivery attempts. {advice}."
     if topic.is_imported:
@@ -64,7 +65,10 @@ def for_topic(topic: Topic) -> Remedy:
 
 
 def without_a_queue(topic: Topic | None) -> str:
-    """Return the advice, without a period, for a broker to which no dead letter topic can be added, otherwise ""."""
+    """Return what to do instead if the topic's broker can't have a dead-letter topic, or "" if it can.
+
+    The advice comes from the technology's catalogue entry, and has no final period.
+    """
     dead_letters = None if topic is None else dead_letters_at(topic)
     return (dead_letters and dead_letters.advice) or ""
 
@@ -73,6 +77,7 @@ def _new_queue(source: Topic) -> tuple[str, Fix]:
     """Return the reference to a new dead letter queue for the source, and the instruction that adds the queue."""
     name = _free_name(source)
     dead_letters = dead_letters_at(source)
+    # This technology sends failed messages to SQS, so the queue needs a broker of its own.
     if dead_letters is not None and dead_letters.to == "sqs":
         broker = f"{{technology: sqs, topics: {{failed: {{{_SQS_FIELDS}}}}}}}"
         addition = implied_edit(f'brokers["{name}"]', broker, from_top=True)

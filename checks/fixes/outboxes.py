@@ -52,7 +52,8 @@ def change_log_of(store: Component) -> str:
         return f"a subscription to the events in '{store.label}'"
     if behaves(store, "has-a-change-log"):
         return f"the change log of '{store.label}'"
-    if behaves(store, "commits-with-multi") or not has_transactions(store):
+    is_redis_like = behaves(store, "commits-with-multi")
+    if is_redis_like or not has_transactions(store):
         return ""
     return f"the change log of '{store.label}', if it has one"
 

@@ -21,7 +21,9 @@ def enough_partitions(topic: Component, needed: float, analyses: Analyses) -> in
     Other limits never raise the count above the most partitions that the topic can have.
     """
     key = hot_key(topic)
+    # Assume an even load if the hottest key's share is unknown, or only a lower bound.
     hottest = 0.0 if key is None or key.is_least else key.share
+    # More partitions don't help with a limit that applies per key.
     counts = [_count_for(lane, hottest) for lane in _surged_lanes(topic, analyses) if not lane.is_of_key]
     for_other_limits = min(max(counts, default=0.0), most_partitions(topic, analyses))
     return int(at_least(max(needed, for_other_limits)).value)
@@ -39,10 +41,11 @@ def share_that_fits(topic: Component, analyses: Analyses) -> float:
 
 
 def _surged_lanes(topic: Component, analyses: Analyses) -> list[Lane]:
+    """Return each load on the topic that has a per-partition limit (a lane), scaled up to the highest surge."""
     stated_lanes, _ = lanes_of(topic, analyses.load)
     lanes = (*stated_lanes, *documented_lanes(topic, analyses.measures))
-    rise = analyses.surges.highest(topic)
-    return [lane.in_surge(*rise) for lane in lanes if lane.load and 0 < lane.limit < math.inf]
+    factor, surge_kind = analyses.surges.highest(topic)
+    return [lane.in_surge(factor, surge_kind) for lane in lanes if lane.load and 0 < lane.limit < math.inf]
 
 
 def _room(lane: Lane) -> float:

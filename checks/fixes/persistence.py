@@ -38,7 +38,9 @@ def _needs_persistence(store: Component) -> bool:
         return True
     if store.backed_by is not None:
         return False
-    return stated(store.spec, "backed_by") == NONE or _setting(store, "save", "appendonly") is not None
+    holds_only_copy = stated(store.spec, "backed_by") == NONE
+    # With neither setting, Redis takes its default snapshots.
+    return holds_only_copy or _setting(store, "save", "appendonly") is not None
 
 
 def _setting(store: Component, *keys: str) -> Setting | None:

@@ -69,16 +69,20 @@ def smaller_pools(pools: Sequence[Pool], room: int, load: Load) -> list[Clear]:
 
 
 def _share_connections(pools: Sequence[Pool], room: int, load: Load) -> list[Clear]:
-    """Return sizes that shrink the pools by one factor, except those at their minimum. Empty if they can't fit."""
-    connections = sum(pool.deploying for pool in pools)
+    """Return sizes that shrink the pools by one factor to fit `room` connections, or [] if they can't fit.
+
+    No pool goes below its minimum size. Connections are counted during a deploy, when `surge` extra processes run.
+    """
+    connections_to_shrink = sum(pool.deploying for pool in pools)
     sizes = {}
     # A pool that stops at its minimum leaves less for the others, so it comes first.
     for pool in sorted(pools, key=lambda pool: pool.size / least_size(pool, load)):
-        least = least_size(pool, load)
-        sizes[pool] = max(least, pool.size * room // connections)
-        if pool.size * room < least * connections:
-            room -= least * (pool.processes + pool.surge)
-            connections -= pool.deploying
+        minimum = least_size(pool, load)
+        sizes[pool] = max(minimum, pool.size * room // connections_to_shrink)
+        stops_at_minimum = pool.size * room < minimum * connections_to_shrink
+        if stops_at_minimum:
+            room -= minimum * (pool.processes + pool.surge)
+            connections_to_shrink -= pool.deploying
     if room < 0:
         return []
     return [Clear("pool.size", sizes[pool], str(sizes[pool]), WARNING, at=pool.call) for pool in pools]
@@ -99,8 +103,9 @@ def least_size(pool: Pool, load: Load) -> int:
         threads = min(pool.size, USUAL_SIZE)
     in_use = [connections_in_use(sharer, load) for sharer in sharing_pool(call) if sharer.spec.pool != NONE]
     busy = sum(connections.value for connections in in_use if isinstance(connections, Known))
-    needed = max(threads, int(at_least(busy / HEADROOM / max(1, pool.processes)).value))
-    return needed or USUAL_SIZE
+    per_process_at_peak = int(at_least(busy / HEADROOM / max(1, pool.processes)).value)
+    # Both are 0 if neither the concurrency nor the load is declared.
+    return max(threads, per_process_at_peak) or USUAL_SIZE
 
 
 def lower_pools(sizes: Sequence[Clear]) -> Remedy:
@@ -118,12 +123,13 @@ def fewer_connections(
 ) -> Iterator[Remedy]:
     """Yield each instruction that makes the pools fit into `room` connections, the simplest first, without a period.
 
-    At least `spare` of these connections stay free.
+    At least `spare` of these connections stay free. A pool counts with its connections during a deploy (`deploying`).
     """
     largest = max(pools, key=lambda pool: pool.deploying, default=None)
     if largest is None:
         return
-    room_for_largest = room - spare - sum(pool.deploying for pool in pools) + largest.deploying
+    used_by_others = sum(pool.deploying for pool in pools) - largest.deploying
+    room_for_largest = room - spare - used_by_others
     if sizes := smaller_pools(pools, room - spare, load):
         yield lower_pools(sizes)
     # The largest pool belongs to a pooler, not to the caller.
@@ -189,8 +195,9 @@ def add_pooler(store: Component, room: int) -> Remedy:
     instruction: Remedy = f"Put a connection pooler in front of '{store.label}'"
     if runs(store, "postgresql"):  # clients only share connections in transaction mode
         instruction += only_precautions(implied_edit("pool_mode", "transaction", store))
-    if store.is_imported:
+    if store.is_imported:  # the change belongs in deployment files, so name no manifest fields
         return instruction
+    # Share 80% of the store's `room` for connections between the pooler's nodes.
     per_node = round_down(max(1, math.floor(room * NEAR / POOLER_NODES))).text
     pooler = f"pooler: {{kind: pooler, nodes: {POOLER_NODES}, connections: {{max: {per_node}}}}}"
     unpooled = (call for call in store.incoming_calls if not any(map(is_pooler, call.through)))
@@ -211,7 +218,11 @@ def _fewer_replicas(pool: Pool, room: int, load: Load) -> int | None:
     if not isinstance(service, Service) or stated(service.spec, "replicas.max") is None or not pool.size:
         return None
     per_replica = pool.size if pool.is_unpooled else pool.size * of_processes(service)
-    too_many = fewest(lambda count: (count + surge(service, count)) * per_replica > room, 1) or 1
+
+    def overflows_in_deploy(replicas: int) -> bool:
+        return (replicas + surge(service, replicas)) * per_replica > room
+
+    too_many = fewest(overflows_in_deploy, start=1) or 1
     max_replicas = too_many - 1
     rate = rate_of_one(service)
     busy = load.at_least(service) / rate.value if isinstance(rate, Known) and rate.value else 0.0

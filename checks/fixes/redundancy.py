@@ -62,7 +62,7 @@ from archlint.plugin import (
 from archlint.records import replace
 
 _ZONES_OF_A_QUORUM = 3
-_COPIES_OF_OFFSETS = "offsets.topic.replication.factor"
+_KAFKA_OFFSETS_REPLICATION = "offsets.topic.replication.factor"
 
 
 def advise_redundancy(component: Component, fewest: int = 2) -> Remedy:
@@ -73,7 +73,8 @@ def advise_redundancy(component: Component, fewest: int = 2) -> Remedy:
     if setup.count and fewest > ASYNCHRONOUS_PAIR.count:
         return _advise_setup(component, replace(setup, count=max(setup.count, fewest)))
     advice = _advise_setup(component, setup)
-    # The keys that a deployment file's fix names fit only one node count.
+    # Without an RPO, one asynchronous standby is an alternative to two synchronous ones. It isn't offered for
+    # imported components, because the fix for a deployment file can describe only one node count.
     if needs_two_standbys(component) and stated(component.spec, "rpo") is None and not component.is_imported:
         return with_alternative(advice, _advise_setup(component, ASYNCHRONOUS_PAIR, end=""))
     return advice
@@ -82,9 +83,11 @@ def advise_redundancy(component: Component, fewest: int = 2) -> Remedy:
 def advise_failover(component: Component) -> Remedy:
     """Return the advice for a component with `failover: none`, including a replica if it isn't known to have one."""
     setup = setup_of(component)
-    if setup.count and (replication_of(component).most_copies or 1) > 1 and not needs_another_mode(component):
+    is_editable = setup.count != 0  # 0 means that no manifest edit describes the setup
+    if is_editable and (replication_of(component).most_copies or 1) > 1 and not needs_another_mode(component):
         text = f"Enable automatic failover to a standby for '{component.label}'"
         return with_fields(text, (AUTOMATIC_FAILOVER,), component)
+    # It needs a replica first. Add failover to that advice, unless it is included or replicas wouldn't help.
     if AUTOMATIC_FAILOVER in setup.fields or _advice_without_count(component):
         return advise_redundancy(component)
     return _advise_setup(component, replace(setup, fields=(*setup.fields, AUTOMATIC_FAILOVER)))
@@ -111,11 +114,13 @@ def advise_synchronous_replicas(store: Component) -> Remedy:
 def advise_cluster(store: Component) -> Remedy:
     """Return what else a store needs to keep copies on three nodes, without a period, or ""."""
     setup = setup_of(store)
-    fields = [*_counts_to_raise(store, "nodes", 3), *(field for field in setup.fields if field != AUTOMATIC_FAILOVER)]
+    cluster_fields = [field for field in setup.fields if field != AUTOMATIC_FAILOVER]
+    fields = [*_counts_to_raise(store, "nodes", count=3), *cluster_fields]
     changes = [quoted_edit(field, store) for field in fields]
     if isinstance(store, Broker) and store.topics:
         changes += (quoted_on_each(field, store.topics.values()) + " on each topic" for field in setup.topic_fields)
-    if setup.count != 3 or not changes:
+    is_three_node_cluster = setup.count == 3
+    if not is_three_node_cluster or not changes:
         return ""
     advice = f"For '{store.label}', also set " + listed_changes(changes) + _and_leave_standalone_mode(store)
     return advice + ", and " + wait_for_either_standby(store) if needs_two_standbys(store) else advice
@@ -158,12 +163,13 @@ def _advise_setup(component: Component, setup: Setup, end: str = ".") -> Remedy:
     # Advise separate zones where they apply, because adding instances to a single zone would cause another finding.
     is_by_zone = _is_placed_by_zone(component) or (keeps_data(component) and is_managed(component))
     apart = "in different zones" if is_by_zone else "on different hosts"
-    names = {"name": f"'{component.label}'", "instances": count_field(component), "apart": apart}
-    if not setup.count:
-        return manual_step(setup.instruction.format(**names) + end, changes=count_field(component), at=component)
+    placeholders = {"name": f"'{component.label}'", "instances": count_field(component), "apart": apart}
+    if not setup.count:  # no manifest edit describes this setup
+        return manual_step(setup.instruction.format(**placeholders) + end, changes=count_field(component), at=component)
     field = least_count_field(component)
     count = _count_for(component, setup)
-    before, after = (part.format(**names) for part in setup.instruction.split("{count}"))
+    # The count carries an edit, which `str.format` would lose, so format the text around it.
+    before, after = (part.format(**placeholders) for part in setup.instruction.split("{count}"))
     instruction = before + edit(field, count, component) + after
     if _has_obsolete_replication(component):
         instruction += implied_edit("replication", "", component)
@@ -171,6 +177,13 @@ def _advise_setup(component: Component, setup: Setup, end: str = ".") -> Remedy:
     fields = (*counts, *_places_to_state(component, setup.count), *setup.fields)
     if not setup.topic_fields:
         return instruction + in_brackets(fields, component) + _and_leave_standalone_mode(component) + end
+    return _with_topic_and_broker_fields(instruction, component, setup, fields)
+
+
+def _with_topic_and_broker_fields(
+    instruction: Remedy, component: Component, setup: Setup, fields: Sequence[str]
+) -> Remedy:
+    """Finish the instruction with the setup's fields for each topic, and then the `fields` for the broker itself."""
     topics = list(component.topics.values()) if isinstance(component, Broker) else []
     on_topics = (quoted_on_each(statement, topics) for statement in setup.topic_fields)
     instruction += " (" + joined(", ", on_topics) + ")."
@@ -191,6 +204,7 @@ def _and_leave_standalone_mode(store: Component) -> Remedy:
         return ""
     clause = f", and remove its `{setting.key}` setting"
     removal = implied_edit(setting_field(setting.key), "", store)
+    # An imported setting is removed in the deployment files, so don't edit the manifest.
     return clause + (only_precautions(removal) if store.has_imported(f"settings.{setting.key}") else removal)
 
 
@@ -220,14 +234,16 @@ def _counts_to_raise(component: Component, field: str, count: int) -> Iterator[s
         value = stated(component.spec, other)
         if isinstance(value, int) and value < count:
             yield f"{other}: {count}"
-    setting = named_setting(component, _COPIES_OF_OFFSETS)
+    setting = named_setting(component, _KAFKA_OFFSETS_REPLICATION)
     if setting is not None and str(setting.value) == "1":
         yield f"settings: {{{setting.key}: {count}}}"
 
 
 def _is_placed_by_zone(component: Component) -> bool:
-    """Return whether the fix must say which zones the instances go to. A quorum may need a third."""
-    return bool(zones(component)) if keeps_data(component) else len(zones(component)) == 1
+    """Return whether the fix must say which zones the instances go to."""
+    if keeps_data(component):
+        return bool(zones(component))  # even with two zones, a quorum may need a third
+    return len(zones(component)) == 1
 
 
 def _places_to_state(component: Component, count: int) -> tuple[str, ...]:

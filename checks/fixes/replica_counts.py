@@ -69,7 +69,8 @@ def run_consumers(consume: Consume, count: int) -> Remedy:
         and isinstance(replicas, Known)
         and current_consumers.value > replicas.value > 0
     ):
-        count = int(at_least(count * replicas.value / current_consumers.value).value)  # each process is a consumer
+        # Each replica runs several consumer processes, so convert consumers to replicas.
+        count = int(at_least(count * replicas.value / current_consumers.value).value)
     return scale_to(service, count)
 
 
@@ -101,7 +102,10 @@ def partitions_for_survivors(consume: Consume, count: int, left: int, analyses: 
     The number divides evenly among the `left` survivors, because otherwise one of them would read twice as many.
     """
     topic = given(consume.topic)
-    if not is_log(topic) or is_function(consume.consumer) or count <= (topic.spec.partitions or count):
+    if not is_log(topic) or is_function(consume.consumer):
+        return ""
+    partitions = topic.spec.partitions
+    if not partitions or count <= partitions:
         return ""
     return ". Also raise " + more_partitions(topic, left * math.ceil(count / left), analyses)
 

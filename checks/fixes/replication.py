@@ -82,25 +82,31 @@ def cannot_wait_for_a_replica(store: Component) -> bool:
 
 
 def _advise_two_standbys(store: Component) -> Remedy:
+    """Return advice to run a primary with two standbys, and make commits wait for either of them."""
     # If both standbys share a zone, its outage blocks commits.
     third_zone = zones_to_state(store, _PRIMARY_AND_TWO_STANDBYS) if len(zones(store)) > 1 else ()
-    fields = (*fields_to_keep_waiting(store), *third_zone)
-    edits = joined(", ", [_mode_edit(store, "semi-sync"), *(quoted_edit(field, store) for field in fields)])
-    apart = " in different zones" if third_zone else ""
-    wait = f" of '{store.label}'{apart}, and {wait_for_either_standby(store)} (" + edits + ")"
+    wait_clause = _wait_for_standby_clause(store, third_zone)
     replication = replication_of(store)
     if (replication.most_copies or 0) >= _PRIMARY_AND_TWO_STANDBYS:
-        return "Keep two standbys" + wait
+        return "Keep two standbys" + wait_clause
     reason = ". With only one synchronous standby, its failure blocks all commits"
     if stated(store.spec, "replication.members") is not None or _separate_standby(store):
         # The team chooses where the new member runs.
-        return manual_step(f"Run two standbys{wait}{reason}", changes="replication.mode: semi-sync", at=store)
+        return manual_step(f"Run two standbys{wait_clause}{reason}", changes="replication.mode: semi-sync", at=store)
     nodes = max(_PRIMARY_AND_TWO_STANDBYS * (replication.shards or 1), stated(store.spec, "nodes") or 0)
     count = edit("nodes", nodes, store) if third_zone else edit_instances(store, "nodes", nodes)
-    advice = "Run " + count + " nodes" + wait + reason
+    advice = "Run " + count + " nodes" + wait_clause + reason
     if replication.copies_field == "replication.factor" and isinstance(replication.copies, Known):
         advice += implied_edit("replication.factor", str(_PRIMARY_AND_TWO_STANDBYS), store)
     return advice
+
+
+def _wait_for_standby_clause(store: Component, third_zone: tuple[str, ...]) -> Remedy:
+    """Return " of 'db', and make commits wait for ..." with its edits. `third_zone` has the new `zones`, if any."""
+    fields = (*fields_to_keep_waiting(store), *third_zone)
+    edits = joined(", ", [_mode_edit(store, "semi-sync"), *(quoted_edit(field, store) for field in fields)])
+    apart = " in different zones" if third_zone else ""
+    return f" of '{store.label}'{apart}, and {wait_for_either_standby(store)} (" + edits + ")"
 
 
 def _separate_standby(store: Component) -> Component | None:

@@ -35,7 +35,9 @@ def with_shard_layout(store: Component, shards: int) -> Remedy:
     """Return the clause with everything else that must change for this many shards, or ""."""
     mode = _sharded_mode(store)
     nodes = nodes_to_keep_replicas(store, shards)
-    if nodes is None and (stated(store.spec, "nodes") or shards) < shards and mode is not None:
+    has_too_few_nodes = nodes is None and (stated(store.spec, "nodes") or shards) < shards
+    if has_too_few_nodes and mode is not None:
+        # In a self-hosted Redis Cluster, each shard needs a primary and a replica.
         nodes = shards * 2 if _needs_own_cluster(store) else shards
     clause: Remedy = "" if nodes is None else " on " + edit("nodes", nodes, store) + " nodes"
     fields = []

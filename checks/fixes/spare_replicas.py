@@ -30,6 +30,7 @@ def advise_spare_replica_first(store: Component, settings: Mapping[str, object])
 
 def copies_with_a_spare(store: Component, awaited: int) -> int:
     """Return how many replicas to advise if each write waits for `awaited` of them."""
+    # The advice replaces each arbiter with a data-bearing member, so every voter becomes a replica.
     voters = stated(store.spec, "replication.voters") if arbiters_of(store) else 0
     return max(awaited + 1, voters)
 

@@ -77,6 +77,7 @@ def replace_key(component: Component, fields: str, *, name: str = "NEW_KEY", key
     """
     written = quoted_name(name)
     if key is not None and key.is_of_index:
+        # A sparse index gets only a share of the writes, which stays the same with the new key.
         sparse = "" if key.share_of_writes is None else f", share: {show(key.share_of_writes, 'fraction')}"
         entry = f"{{name: {written}, {fields}{sparse}}}"
         change = Fix((Alternative(f"`{entry}`", (FieldEdit(key.field, entry, component, replaces=True),)),))

@@ -72,7 +72,9 @@ class _TimeoutChanges:
 
     @classmethod
     def of(cls, changes: Iterable[Fix]) -> _TimeoutChanges:
+        """Deduplicate the changes, keep the first few to name in a sentence, and merge the edits of the rest."""
         distinct = tuple(dict.fromkeys(changes))
+        # Keep an extra one, because a sentence names it instead of saying "1 more".
         first = distinct[: _MOST_NAMED + 1]
         return cls(first, with_edits_of("", distinct[len(first) :]), len(distinct))
 
@@ -171,23 +173,32 @@ class TimeoutAdvice:
     def planned(self, call: Call, layers: int = _MOST_LAYERS) -> float:
         """Return how long one attempt may take once the fixes for the layers above the call are applied."""
         stated_limit = try_limit(call)
-        seconds = stated_limit.value if isinstance(stated_limit, Known) else math.inf
-        limit = self._time_left(call, layers)
-        works = self._analyses.slow_work.of(call.caller) if limit < math.inf else ()
-        calls = next((work.calls for work in works if call in work.calls and work.over(limit)), None)
-        if calls is None:
-            return seconds
-        plan = self._plan_within(calls, limit) or self._tightest_plan(calls)
-        return min(seconds, plan.timeouts[call])
+        current_timeout = stated_limit.value if isinstance(stated_limit, Known) else math.inf
+        time_left = self._time_left(call, layers)
+        request_kinds = self._analyses.slow_work.of(call.caller) if time_left < math.inf else ()
+        # The timeout only changes if a request that makes this call outlasts the time left.
+        calls_to_shorten = next(
+            (work.calls for work in request_kinds if call in work.calls and work.over(time_left)), None
+        )
+        if calls_to_shorten is None:
+            return current_timeout
+        plan = self._plan_within(calls_to_shorten, time_left) or self._tightest_plan(calls_to_shorten)
+        return min(current_timeout, plan.timeouts[call])
 
     def first_timeout(self, call: Call) -> Remedy:
         """Return the advice for a call without a timeout, as whole sentences."""
         latency = self._latency(call)
-        wanted = max(latency, self._longest_work(call)) or (MODEL_TIMEOUT if asks_a_model(call) else _FIRST_TIMEOUT)
-        durations = round_durations(wanted, down_to=self.shortest(call) or _USUAL_TIMEOUT)
+        wanted = max(latency, self._longest_work(call))
+        if not wanted:  # nothing is known about the targets
+            wanted = MODEL_TIMEOUT if asks_a_model(call) else _FIRST_TIMEOUT
+        lowest = self.shortest(call) or _USUAL_TIMEOUT
+
+        # Step down from the wanted timeout until all attempts fit into the time that the callers allow.
+        durations = round_durations(wanted, down_to=lowest)
         room = _SHARE_FOR_CALLS * self._time_left(call)
         fitting = (seconds for seconds in durations if not exceeds(_total_time({call: seconds}, _MAX_ATTEMPTS), room))
-        seconds = next(fitting, self.shortest(call) or _USUAL_TIMEOUT)
+        seconds = next(fitting, lowest)
+
         advice = "Set `timeout` to " + edit("timeout", at_least(seconds, "s").text, call)
         if not latency:
             advice += f". Raise it if healthy calls to {name_targets(call)} take longer"
@@ -205,6 +216,7 @@ class TimeoutAdvice:
 
     @once
     def slowest(self, calls: tuple[Call, ...]) -> Call:
+        """Return the call that needs the most time, which is the one with the highest minimum timeout."""
         return max(calls, key=self.shortest)
 
     def lengthen_callers(self, call: Call, timeout: float) -> Remedy:
@@ -230,9 +242,12 @@ class TimeoutAdvice:
         if exceeds(_total_time(shortest, _MIN_ATTEMPTS), room):
             return None
         # Drop retries before a timeout gets so short that it may cut off healthy responses.
-        for max_attempts, least in ((_MAX_ATTEMPTS, _AMPLE_TIMEOUT), (_MIN_ATTEMPTS, min(_USUAL_TIMEOUT, limit / 10))):
-            for longest in round_durations(limit, down_to=least):
-                timeouts = {call: max(shortest[call], min(_timeout_of(call), longest)) for call in calls}
+        with_all_retries = (_MAX_ATTEMPTS, _AMPLE_TIMEOUT)
+        with_fewer_retries = (_MIN_ATTEMPTS, min(_USUAL_TIMEOUT, limit / 10))
+        for max_attempts, lowest_cap in (with_all_retries, with_fewer_retries):
+            for cap in round_durations(limit, down_to=lowest_cap):
+                # Cap each current timeout, but never below what its target needs.
+                timeouts = {call: max(shortest[call], min(_timeout_of(call), cap)) for call in calls}
                 if not exceeds(_total_time(timeouts, max_attempts), room):
                     return _TimeoutPlan(timeouts, max_attempts)
         return None
@@ -256,24 +271,26 @@ class TimeoutAdvice:
         attempts: dict[Call, int] = {}
         pending = deque([(first, _MOST_LAYERS)])
         while pending:
-            plan, layers = pending.popleft()
+            plan, layers_left = pending.popleft()
             for call, seconds in plan.timeouts.items():
                 attempts[call] = min(plan.max_attempts, attempts.get(call, _MAX_ATTEMPTS))
-                if exceeds(timeouts.get(call, _timeout_of(call)), seconds):
+                current_timeout = timeouts.get(call, _timeout_of(call))
+                if exceeds(current_timeout, seconds):
                     timeouts[call] = seconds
-                    if layers:
-                        pending.extend((inner, layers - 1) for inner in self._inner_plans(call, seconds))
+                    if layers_left:
+                        pending.extend((inner, layers_left - 1) for inner in self._inner_plans(call, seconds))
         return _TimeoutChanges.of([*_shorter_timeouts(timeouts), *_fewer_attempts(attempts)]), self.caveat(timeouts)
 
     def _inner_plans(self, call: Call, timeout: float) -> Iterator[_TimeoutPlan]:
         """Yield a plan for each kind of work of the call's targets that would outlast this timeout."""
-        if call.spec.cancellation is True:
+        if call.spec.cancellation is True:  # the target stops working when the call times out
             return
         for work in self._inner_work(call):
             if work.over(timeout) and (plan := self._plan_within(work.calls, timeout)):
                 yield plan
 
     def _inner_work(self, call: Call) -> list[Work]:
+        """Return the work that this call causes in its targets: one entry per kind of request, with its calls."""
         callees = [target for target in call.targets if isinstance(target, Caller)]
         return [work for callee in callees for work in self._analyses.slow_work.of(callee, call)]
 
@@ -304,6 +321,7 @@ class TimeoutAdvice:
             latency = self._analyses.latencies.quantiles(target)
             slowest = max([latency.mean, *(seconds for _, seconds in latency.points)])
             has_tail = latency.least(0.99) > latency.least(0.5)
+            # Without a declared tail, estimate the p99 from the typical latency.
             ample = with_margin(slowest if has_tail else _P99_PER_MEAN * slowest)
             # A timeout that covers all declared latencies need not grow.
             times.append(ample if exceeds(slowest, _timeout_of(call)) else min(ample, _timeout_of(call)))
@@ -330,6 +348,7 @@ class TimeoutAdvice:
         return self._totals[calls, layers]
 
     def _shortest_or_usual(self, call: Call, layers: int) -> float:
+        """Return the call's minimum timeout. If that is unknown, use a typical one, capped at the current timeout."""
         return self.shortest(call, layers) or min(_USUAL_TIMEOUT, _timeout_of(call))
 
 
@@ -365,6 +384,8 @@ def waits_above(call: Call) -> list[Call]:
 
 
 def calls_that_wait_for(call: Call) -> list[Call]:
+    """Return the incoming calls of this call's caller that may cause it, and wait for the response."""
+    # Calls with the same causes have the same result, so they share one cache entry.
     return _calls_that_wait_for(first_with_same_causes(call))
 
 
@@ -426,6 +447,8 @@ def _longer_timeouts(outer_calls: tuple[Call, ...], callee: Caller, seconds: flo
         if has_cycle and len(timeouts) >= _MOST_RAISED_WITH_CYCLE:
             break
         calls, chain, wait = pending.popleft()
+        service = chain[0]
+        # `seconds` already includes the callee's own work, but each service above it adds its own.
         timeout = seconds if len(chain) == 1 else _with_own_work(wait)
         for outer in calls:
             if outer.caller in chain:  # no timeouts nest in a cycle
@@ -436,10 +459,12 @@ def _longer_timeouts(outer_calls: tuple[Call, ...], callee: Caller, seconds: flo
             ]
             timeouts.update(dict.fromkeys(too_short, timeout))
             if too_short and outer.follows_request and not has_deadline(outer) and len(chain) < _MOST_LAYERS:
+                # This caller now waits longer, so its own callers must too.
                 total = _total_time({outer: timeout}, _MAX_ATTEMPTS)
                 pending.append((waits_above(outer), (outer.caller, *chain), total))
-        if exceeds(wait, timeouts.get(chain[0], request_limit(chain[0]))):
-            timeouts[chain[0]] = timeout
+        # The service's own request timeout may be too short as well.
+        if exceeds(wait, timeouts.get(service, request_limit(service))):
+            timeouts[service] = timeout
     return timeouts
 
 
@@ -486,6 +511,7 @@ def _set_sentence(*groups: _TimeoutChanges, verb: str = "Set") -> Remedy:
         return f"{verb} " + listed_changes([change for group in groups for change in group.first])
     changes = []
     for group in groups:
+        # `later` merges all further edits of a group, and may have none.
         changes += [change for change in (*group.first, group.later) if change.alternatives[0].edits]
     more = with_edits_of(f"{count - _MOST_NAMED:,} more", changes[_MOST_NAMED:])
     return f"{verb} " + joined(", ", changes[:_MOST_NAMED]) + ", and change " + more + " in the same way"

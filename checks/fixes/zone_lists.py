@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 from archlint.analysis.availability.domains import Domain, Topologies
 from archlint.analysis.load.instances import zones
@@ -45,21 +45,23 @@ def in_new_zones(component: Component, count: int) -> Remedy:
         return ""
     regions = stated(component.system.manifest.topology, "regions") or {}
     for name, region in regions.items():
-        known = stated(region, "zones") or ()
-        if set(own_zones) <= set(known):
-            new = [f"NEW_ZONE_{number}" for number in range(1, count - len(known) + 1)]
-            all_zones = names_in_brackets([*known, *new])
-            if component.has_imported("zones"):
-                return only_precautions(implied_edit("zones", all_zones, component))
-            listing = "{" + ", ".join(f"{zone}: {{}}" for zone in new) + "}" if isinstance(known, dict) else all_zones
-            in_topology = implied_edit(f'topology.regions["{name}"].zones', listing, from_top=True)
-            return (
-                " ("
-                + quoted_edit(f"zones: {all_zones}", component)
-                + "; add the new zones to `topology` too)"
-                + in_topology
-            )
+        region_zones = stated(region, "zones") or ()
+        if set(own_zones) <= set(region_zones):
+            return _add_zones_to_region(component, name, region_zones, count)
     return ""
+
+
+def _add_zones_to_region(component: Component, region: str, region_zones: Collection[str], count: int) -> Remedy:
+    """Return the edits that grow the region to `count` zones, and place the component in all of them."""
+    new_zones = [f"NEW_ZONE_{number}" for number in range(1, count - len(region_zones) + 1)]
+    all_zones = names_in_brackets([*region_zones, *new_zones])
+    if component.has_imported("zones"):
+        return only_precautions(implied_edit("zones", all_zones, component))
+    # The topology lists its zones as a mapping, which takes just the new ones, or as a list.
+    new_entries = "{" + ", ".join(f"{zone}: {{}}" for zone in new_zones) + "}"
+    listing = new_entries if isinstance(region_zones, dict) else all_zones
+    in_topology = implied_edit(f'topology.regions["{region}"].zones', listing, from_top=True)
+    return " (" + quoted_edit(f"zones: {all_zones}", component) + "; add the new zones to `topology` too)" + in_topology
 
 
 def _zones_of_topology(system: System) -> list[str]:

@@ -74,29 +74,26 @@ def node_port_taken(service: Object, production: Production) -> Iterator[FileFin
     if ports:
         neighbours = [other for other in production.in_all_clusters() if not other.target.is_apart_from(service.target)]
     for index, (number, protocol, origin) in enumerate(ports):
-        claims = [
-            (other, other_origin)
-            for other in neighbours
-            for other_number, _, other_origin in _node_ports(other)
-            if other_number == number
-        ]
+        claims = _services_requesting(number, neighbours)
         first, first_origin = claims[0]
         name = name_object(first)
         if first.namespace != service.namespace:
             name += f" in namespace '{first.namespace}'"
+        earlier_ports = [(earlier_number, earlier_protocol) for earlier_number, earlier_protocol, _ in ports[:index]]
         if first is not service:
             message = (
                 f"{name_object(service)} and {name} both request node port {number}, so the cluster rejects one of them"
             )
-        elif protocol and (number, protocol) in (earlier[:2] for earlier in ports[:index]):
+        elif protocol and (number, protocol) in earlier_ports:
             message = f"{name_object(service)} requests node port {number} twice, so the cluster rejects it"
         else:
             continue
+        # Sort the addresses, so that the finding's identity doesn't depend on file order.
         addresses = [other.address for other, _ in claims]
+        sorted_addresses = sorted(addresses, key=lambda address: address.identity)
         yield FileFinding(
             at=origin,
-            # Sort the addresses, so that the finding's identity doesn't depend on file order.
-            about=sorted(addresses, key=lambda address: address.identity)[addresses.index(service.address)],
+            about=sorted_addresses[addresses.index(service.address)],
             key=str(number),
             summary=f"node port {number} is used twice",
             message=message,
@@ -108,6 +105,16 @@ def node_port_taken(service: Object, production: Production) -> Iterator[FileFin
         raise Unknown("nodePort")
 
 
+def _services_requesting(number: int, neighbours: list[Object]) -> list[tuple[Object, Origin]]:
+    """Return the Service and position of each request for this node port."""
+    return [
+        (other, other_origin)
+        for other in neighbours
+        for other_number, _, other_origin in _node_ports(other)
+        if other_number == number
+    ]
+
+
 def _has_unknown_node_port(service: Object) -> bool:
     if service.kind != "Service":
         return False
@@ -115,7 +122,9 @@ def _has_unknown_node_port(service: Object) -> bool:
     numbers = [spec["healthCheckNodePort"], *(port["nodePort"] for port in spec["ports"].each())]
     if not is_certain(spec["type"]):
         return any(numbers) or spec["ports"].is_unknown
-    return spec["type"].text() in _WITH_NODE_PORTS and (spec["ports"].is_unknown or not all(map(is_certain, numbers)))
+    if spec["type"].text() not in _WITH_NODE_PORTS:
+        return False
+    return spec["ports"].is_unknown or not all(map(is_certain, numbers))
 
 
 def _node_ports(service: Object) -> list[tuple[int, str | None, Origin]]:

@@ -93,6 +93,7 @@ def _required_fields(pod: Part) -> Iterator[tuple[str, Part]]:
         for rule in rules["preferredDuringSchedulingIgnoredDuringExecution"].each():
             term = rule["podAffinityTerm"]
             yield section, rule["weight"]
+            # If the whole term is absent, report that instead of the key inside it.
             yield section, term["topologyKey"] if term else term
     for constraint in pod["topologySpreadConstraints"].each():
         for key in ("topologyKey", "maxSkew", "whenUnsatisfiable"):

@@ -116,6 +116,7 @@ def _probe_findings(workload: Workload, container: Part) -> Iterator[FileFinding
 
 def _service_findings(service: Object, selected: Sequence[Workload]) -> Iterator[FileFinding]:
     """Yield a finding for each `targetPort` of the Service that none of the selected pods has."""
+    # Name a long-running workload in the finding, not a Job or CronJob.
     workload = next((workload for workload in selected if workload.kind not in WORKING), None)
     if workload is None:
         raise NotApplicable if is_certain(service.spec["selector"]) else Unknown("selector")
@@ -130,6 +131,7 @@ def _service_findings(service: Object, selected: Sequence[Workload]) -> Iterator
             if _is_missing(target, containers)
             else _describe_protocol_mismatch(port, containers)
         )
+        # A service mesh injects a sidecar whose ports aren't in the files.
         if fault and not any(word in str(target.text()) for word in (*_MESHES, "envoy")):
             offered = _names_of_ports(containers) if _is_missing(target, containers) else []
             yield FileFinding(
@@ -181,8 +183,10 @@ def _describe_protocol_mismatch(port: Part, containers: list[Part]) -> str:
     }
     is_known = all(is_certain(container["ports"]) and is_whole(container["ports"]) for container in containers)
     protocol = protocol_of(port)
-    is_mismatch = is_known and protocols and protocol and not protocols & {protocol, None}
-    return f"that port isn't {protocol}" if is_mismatch else ""
+    if not is_known or not protocols or not protocol:
+        return ""
+    may_match = protocol in protocols or None in protocols  # None is an unknown protocol
+    return "" if may_match else f"that port isn't {protocol}"
 
 
 def _describe_port_names(containers: list[Part]) -> str:

@@ -75,16 +75,27 @@ def explanation_of_symptom(text: str, catalogue: Catalogue, checks: Iterable[Che
         if group
     }
     items = [{"name": match.name, "text": match.says, "meaning": match.means} for match in matches]
-    # The error of one technology says more than the problem that it belongs to.
-    # A score above 1 is an exact match.
-    is_specific = sum(match.is_own and match.score > 1 for match in limits) == 1
-    best = limits[0] if is_specific else max(matches, key=lambda match: match.score)
-    # A common error wins, unless that exact match is a limit of the same technology.
-    if common and not (is_specific and limits[0].name.startswith(f"{errors[0].origin.lower()}/")):
-        best = common[0]
+    best = _most_relevant(matches, limits, common, common_origin=errors[0].origin if errors else "")
     title = f'"{text}"'
     summary = f"Read more: archlint explain {best.name}"
     return Explanation("symptom", title, summary, {}, sections, {}, {"id": text, "matches": items})
+
+
+def _most_relevant(
+    matches: list[SymptomMatch], limits: list[SymptomMatch], common: list[SymptomMatch], *, common_origin: str
+) -> SymptomMatch:
+    """Return the match to read first. `common_origin` is the technology that prints the first `common` error."""
+    # A score above 1 is an exact match. Services that only run another technology repeat its errors, so skip them.
+    has_one_exact_limit = sum(match.is_own and match.score > 1 for match in limits) == 1
+    if common:
+        # A common error wins, unless that exact match is a limit of the same technology.
+        if has_one_exact_limit and limits[0].name.startswith(f"{common_origin.lower()}/"):
+            return limits[0]
+        return common[0]
+    # The error of one technology says more than the problem that it belongs to.
+    if has_one_exact_limit:
+        return limits[0]
+    return max(matches, key=lambda match: match.score)
 
 
 def _limit_matches(text: str, words: frozenset[str], catalogue: Catalogue) -> Iterator[SymptomMatch]:
@@ -92,6 +103,7 @@ def _limit_matches(text: str, words: frozenset[str], catalogue: Catalogue) -> It
     for slug in catalogue.slugs():
         seen = set()
         technology = catalogue.technology(slug)
+        # A service that runs another technology, as RDS runs PostgreSQL, only repeats that technology's errors.
         is_own = technology is None or not (
             technology.variant_of or any(variant.runs for variant in technology.variants)
         )
@@ -142,7 +154,10 @@ def _score(text: str, words: frozenset[str], line: str) -> float:
         or any(len(word) >= RARE for word in line_words)
         or (len(line_words) > 1 and line.lower() in text.lower())
     )
-    return max(QUOTED if is_distinctive and line_words <= words else 0.0, len(words & line_words) / len(words))
+    shared_fraction = len(words & line_words) / len(words)
+    if is_distinctive and line_words <= words:
+        return max(QUOTED, shared_fraction)
+    return shared_fraction
 
 
 def _search_words(text: str) -> frozenset[str]:

@@ -23,6 +23,7 @@ def explanation_of_synonym(word: str, checks: Iterable[Check]) -> Explanation | 
     if rows is None:
         return None
     field = field_of_synonym(word)
+    # A row with `when` applies only to some values. Omit it if another row gives the same field for any value.
     for_any_value = {row.route for row in rows if row.when is None}
     general = [row for row in rows if row.when is None or row.route not in for_any_value]
     meanings = "\n".join(dict.fromkeys(_advice_bullet(row) for row in general))
@@ -75,5 +76,6 @@ def _advice_bullet(row: Synonym) -> str:
         return f"- {kinds}: {row.note}"
     route = route_without_names(field.route)
     target = ".".join(row.route)
+    # `$` stands for the user's own value, so there is no fixed value to show.
     line = target if "$" in row.value else f"{target}: {row.value}"
     return f"- {kinds}: `{line}` (`archlint explain {route}`). {row.note}".rstrip()

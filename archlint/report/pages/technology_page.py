@@ -72,6 +72,7 @@ def explanation_of_technology(technology: Technology) -> Explanation:
 
 
 def _who_runs_it(technology: Technology) -> list[str]:
+    """Return how the technology is hosted, in words: by default, and then in each mode that has its own entry."""
     usual = [MACHINES[technology.machines]] if technology.machines else []
     return usual + [f"in {mode} mode, {MACHINES[word]}" for mode, word in technology.machines_by_mode.items()]
 
@@ -98,24 +99,24 @@ def _behaviour_item(behaviour: Behaviour) -> dict[str, Any]:
 
 def explanation_of_limit(technology: Technology, limits: Sequence[Limit]) -> Explanation:
     """Return the page of a limit. `limits` are all entries with its id, at least one."""
-    bounds = next((limit.bounds for limit in limits if limit.bounds), None)
-    bounded = f"It applies to `{bounds.name}`: {bounds.description}." if bounds else _NOT_COMPARED
-    noun, use = _NOUNS.get(limits[0].kind, ("limit", bounded))
-    verdict = _rule_of_thumb_note(limits)
+    measure = next((limit.bounds for limit in limits if limit.bounds), None)
+    measure_text = f"It applies to `{measure.name}`: {measure.description}." if measure else _NOT_COMPARED
+    noun, purpose = _NOUNS.get(limits[0].kind, ("limit", measure_text))
+    rule_of_thumb_note = _rule_of_thumb_note(limits)
     return Explanation(
         kind="limit",
         title=limits[0].name,
-        summary=paragraph(f"{technology.name} {noun}. {use}"),
+        summary=paragraph(f"{technology.name} {noun}. {purpose}"),
         properties={"technology": f"{technology.name} ({technology.slug})"},
         sections={
             **{_heading(limit): bullets(_limit_facts(limit)) for limit in limits},
-            **({"Which value applies": paragraph(verdict)} if verdict else {}),
+            **({"Which value applies": paragraph(rule_of_thumb_note)} if rule_of_thumb_note else {}),
         },
         examples={},
         item={
             "id": limits[0].name,
             "technology": technology.slug,
-            "measure": bounds and bounds.name,
+            "measure": measure and measure.name,
             **split_by_value("entries", map(limit_item, limits)),
         },
     )
@@ -158,12 +159,18 @@ def _limit_lines(technology: Technology) -> Iterator[str]:
         if limits[0].condition.tier not in technology.plans.names:
             yield from map(_limit_line, limits)
             continue
-        values_by_plan = "; ".join(
-            f"{', '.join(str(limit.condition.tier) for limit in same)}: {value_text}"
-            for value_text, same in groupby(limits, key=_plan_value_text)
-        )
-        first = limits[0]
-        yield _limit_line(first._replace(condition=first.condition._replace(tier=None)), f"[{values_by_plan}]")
+        yield _line_for_all_plans(limits)
+
+
+def _line_for_all_plans(limits: list[Limit]) -> str:
+    """Return one line for a limit that differs by plan, with values such as "[free, basic: 20; pro: 500]"."""
+    values_by_plan = []
+    for value_text, with_same_value in groupby(limits, key=_plan_value_text):
+        plans = ", ".join(str(limit.condition.tier) for limit in with_same_value)
+        values_by_plan.append(f"{plans}: {value_text}")
+    first = limits[0]
+    without_plan = first._replace(condition=first.condition._replace(tier=None))
+    return _limit_line(without_plan, f"[{'; '.join(values_by_plan)}]")
 
 
 def _plan_value_text(limit: Limit) -> str:
@@ -181,9 +188,11 @@ def _limit_line(limit: Limit, values_by_plan: str = "") -> str:
 
 
 def _raising_facts(limit: Limit) -> Iterator[str]:
+    """Yield how far the limit can safely be raised, what that requires, and the source, where these are known."""
     raising = limit.raising
     if raising is None:
         return
+    # `raising` is in canonical units, so convert back to the unit that the limit is written in.
     factor = UNITS[limit.unit].factor
     if math.isfinite(raising.up_to):
         yield f"safe maximum: {_value_text(limit._replace(value=raising.up_to / factor))}"

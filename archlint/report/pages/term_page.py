@@ -16,9 +16,10 @@ if TYPE_CHECKING:
 
 
 def explanation_of_term(term: Term, checks: Iterable[Check], other: Explanation | None) -> Explanation:
-    """Return the page of a term. In JSON it is a guide.
+    """Return the page of a glossary term.
 
-    If the same words also lead to an `other` page, scripts still get its JSON. A symptom lists the term first.
+    `other` is another page that the same words lead to. The text is always the term's, but the JSON (`kind` and `item`)
+    stays that of `other`, because scripts read it. If `other` lists matches for a symptom, the term comes first.
     """
     related = (check for check in checks if check.code in term.checks)
     sections = {
@@ -27,7 +28,9 @@ def explanation_of_term(term: Term, checks: Iterable[Check], other: Explanation 
         "See also": bullets(f"`archlint explain {topic}`" for topic in term.see),
     }
     shown = {heading: text for heading, text in sections.items() if text}
-    page = Explanation("guide", term.name, paragraph(term.definition), {}, shown, {}, {})
+    page = Explanation(
+        "guide", term.name, paragraph(term.definition), properties={}, sections=shown, examples={}, item={}
+    )
     if other is None:
         return replace(page, item={"id": term.id, "title": term.name, "text": render_explanation(page, "markdown")})
     if other.kind != "symptom":

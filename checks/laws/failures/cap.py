@@ -138,6 +138,7 @@ def partition_behaviour_undeclared(component: Component, analyses: Analyses) -> 
     copies = _copy_count(component)
     if isinstance(copies, Known) and copies.value <= 1:
         raise NotApplicable
+    # Raise `Unknown` unless both the replica count and the placement are known.
     need(component, copies, Unknown("zones") if domains is None else Known(domains))
     name = component.label
     may_conflict = may_accept_conflicting_writes(component) and not _needs_coordination_store(component)

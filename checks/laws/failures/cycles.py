@@ -82,12 +82,14 @@ def dependency_cycle(system: System, analyses: Analyses) -> Iterator[Finding]:
     for cycle in analyses.single_failures.cycles:
         # Deployment files don't say whether a dependency is needed for requests.
         is_guessed = any(edge.kind == "depends_on" and _is_drafted(edge) for edge in cycle.edges)
-        if cycle.synchronous and cycle.closing.system is system and not is_guessed:
-            group = (f"cycles of {cycle.members[0].label}",)
-            yield replace(_cycle_finding(cycle, analyses), shares=group, covers=True)
-            for other in islice(further_cycles(cycle), NAMED):
-                if other.closing.system is system and _is_error(other, analyses):
-                    yield replace(_cycle_finding(other, analyses), shares=group)
+        if not cycle.synchronous or cycle.closing.system is not system or is_guessed:
+            continue
+        # Reports merge the findings that share this name, and show the first, whose fix covers the others.
+        group = (f"cycles of {cycle.members[0].label}",)
+        yield replace(_cycle_finding(cycle, analyses), shares=group, covers=True)
+        for other in islice(further_cycles(cycle), NAMED):
+            if other.closing.system is system and _is_error(other, analyses):
+                yield replace(_cycle_finding(other, analyses), shares=group)
 
 
 def _is_error(cycle: Cycle, analyses: Analyses) -> bool:

@@ -142,7 +142,9 @@ def _missing_change_fields(system: System, changes: tuple[Change, ...], flow: Fl
         for field in QUANTITIES
         if getattr(spec, field) is None and (not changes or _states_any_quantity(spec))
     ]
-    if exceeds(spent(sum(change.worst_downtime for change in changes) / YEAR, flow.budget), NEAR):
+    worst_unavailability = sum(change.worst_downtime for change in changes) / YEAR
+    # Without a `bake` time per rollout stage, a bad change may reach more users before it is noticed.
+    if exceeds(spent(worst_unavailability, flow.budget), NEAR):
         fields.extend(
             key_route("changes", change.name, "bake") for change in changes if change.worst_downtime > change.downtime
         )
@@ -320,6 +322,7 @@ def promise_needs_automation(system: System, analyses: Analyses) -> Iterator[Fin
             flows_over_budget, repair, _response_element(system), "mitigate", WARNING, "A manual recovery takes"
         )
     flows_within_budget = flows_with_budget[len(flows_over_budget) :]  # sorted by budget, so these come last
+    # A shorter SLO window, or an unset part of the recovery time, could still put these flows over budget.
     if any(flow.budget is not None and flow.budget.in_window is None for flow in flows_within_budget):
         raise Unknown("slo.window")
     if repair.missing and flows_within_budget:
@@ -396,7 +399,8 @@ def _stores_with_required_leader(flow: FlowAvailability) -> Iterator[Datastore]:
         if not isinstance(redundancy, Known) or not redundancy.value.leader:
             continue
         # The leader is a separate part only if the store serves reads without it. Otherwise, `Own` includes it.
-        if isinstance(part, Leader) == (store in losses.read_groups):
+        part_with_leader = Leader if store in losses.read_groups else Own
+        if isinstance(part, part_with_leader):
             yield store
 
 

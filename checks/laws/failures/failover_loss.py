@@ -33,6 +33,7 @@ from archlint.plugin import (
     NotApplicable,
     Related,
     Remedy,
+    Severity,
     Trait,
     Unknown,
     check,
@@ -146,14 +147,22 @@ def failover_loses_writes(store: Datastore | Cache | Broker, analyses: Analyses)
     if not isinstance(store, Datastore) and store.spec.rpo is None:
         yield from _lost_message_findings(store)
         return
+    yield from _lag_findings(store, lossy_failures, analyses)
+
+
+def _lag_findings(store: Store, lossy_failures: list[str], analyses: Analyses) -> Iterator[Finding]:
+    """Yield a finding if a failover loses more writes than the RPO allows, or any writes if there is no RPO.
+
+    `lossy_failures` are the kinds of failure, such as "zone", that leave no up-to-date replica.
+    """
     lag = lag_of(store)
     rpos = {kind: rpo for kind in lossy_failures if (rpo := rpo_of(store, kind)) is not None}
     # Check the kind of failure with the strictest RPO. On a tie, prefer an explicit RPO to an implied one.
     kind = min(rpos, key=lambda name: (rpos[name], _is_rpo_implied(store, name))) if rpos else lossy_failures[0]
     rpo = rpos.get(kind)
     if isinstance(lag, Unknown) and (rpo == 0 or _may_lose_unnoticed(store)):
-        yield _lost_writes_finding(store, kind, None, rpo, analyses)
-        if rpo == 0:
+        yield _lost_writes_finding(store, kind, lag=None, rpo=rpo, analyses=analyses)
+        if rpo == 0:  # any lag is too much, so don't ask for it
             return
     lag_seconds = need(store, lag)
     stated_rpo = store.spec.rpo
@@ -178,9 +187,9 @@ def _unreplicated_commits_finding(store: Store, analyses: Analyses) -> Finding |
     gap = gap_in_synchronous_replication(store, analyses) or gap_in_default_write_concern(store, analyses)
     if gap is None:
         return None
-    on_crash = missing(store, "DurableWrite", "writes", analyses)
-    if on_crash is not None and on_crash.said is not None and on_crash.key == gap.key:
-        return None  # PRM140 reports the same setting
+    crash_gap = missing(store, "DurableWrite", "writes", analyses)
+    if crash_gap is not None and crash_gap.said is not None and crash_gap.key == gap.key:
+        return None  # the same declared setting also loses writes in a crash, which PRM140 reports
     return Finding(
         at=store,
         field="replication" if gap.is_default else gap.field,
@@ -191,7 +200,7 @@ def _unreplicated_commits_finding(store: Store, analyses: Analyses) -> Finding |
         remedy=gap.remedy + advise_spare_replica_first(store, gap.changes),
         related=(Related(store, "allows no data loss", "rpo"),),
         key="unreplicated commits",
-        when=1 if gap.is_default else None,  # the replicas must fall behind first
+        when=1 if gap.is_default else None,  # 1 is less urgent, as the replicas must fall behind first
     )
 
 
@@ -267,7 +276,9 @@ def _unfenced_leader_findings(store: Store, lag: float, rpo: float, analyses: An
     if exceeds(lag + float(time or 0.0), rpo):
         if fencing is None:
             raise Unknown("failover.fencing")
-        yield _lost_writes_finding(store, None, lag, rpo, analyses, unfenced=float(given(time)))
+        yield _lost_writes_finding(
+            store, lost_scope=None, lag=lag, rpo=rpo, analyses=analyses, unfenced=float(given(time))
+        )
 
 
 def _lost_writes_finding(
@@ -286,30 +297,20 @@ def _lost_writes_finding(
     """
     writes = None if isinstance(store, Broker) else analyses.load.writes(store)
     lost_seconds = None if lag is None else lag + unfenced
-    evidence = [] if lag is None else [Evidence("lag", lag, "s")]
-    if unfenced:
-        evidence.append(Evidence("until the new leader is ready", unfenced, "s"))
-    if lost_seconds is not None:
-        evidence.append(Evidence("loss", lost_seconds, "s"))
-    if rpo is not None:
-        evidence.append(Evidence("RPO", rpo, "s"))
+    evidence = _loss_time_evidence(lag, unfenced, lost_seconds, rpo)
     count_note = ""
     if lost_seconds is not None and isinstance(writes, Known) and writes.value:
         evidence.append(Evidence("writes lost", writes.value * lost_seconds))
         count_note = f" ({show(writes.value * lost_seconds, 'writes')} at peak)"
-    amount = f"the last {show(lost_seconds or 0.0, 's')} of writes{count_note}"
     if lost_seconds is None:
         amount = "any writes that haven't been replicated yet"
-    extent = "recent" if lost_seconds is None else f"{show(lost_seconds, 's')} of"
+        extent = "recent"
+    else:
+        amount = f"the last {show(lost_seconds or 0.0, 's')} of writes{count_note}"
+        extent = f"{show(lost_seconds, 's')} of"
     missing_rpo_note = "not set" if store.spec.rpo is None else "set only for other kinds of failure"
     failure = f"after losing one {lost_scope}" if lost_scope else "without fencing an isolated leader"
-    is_manual_region_failover = lost_scope == "region" and stated(store.spec, "failover.automatic") is False
-    if rpo is None and (lag is None or is_manual_region_failover):
-        severity = INFO
-    elif rpo is None or unfenced:
-        severity = WARNING
-    else:
-        severity = ERROR
+    severity = _severity_of_lost_writes(store, lost_scope, lag, rpo, is_unfenced=bool(unfenced))
     standby = standby_of(store)
     replica = store if standby is None else standby
     mode_field = "replication.mode" if stated(replica.spec, "replication.members") is None else "replication.members"
@@ -327,8 +328,32 @@ def _lost_writes_finding(
         formula="loss = replication lag, plus failover time if an isolated leader isn't fenced",
         remedy=_lost_writes_remedy(store, rpo, is_unfenced=bool(unfenced)),
         related=(Related(store, "defines the failover", "failover"),),
+        # A shared placeholder cause lets reports merge the findings of all stores without an RPO.
         caused_by=Related(Element(store.system, "rpo", ("datastores",), None), "set no RPO") if rpo is None else None,
     )
+
+
+def _loss_time_evidence(
+    lag: float | None, unfenced: float, lost_seconds: float | None, rpo: float | None
+) -> list[Evidence]:
+    evidence = [] if lag is None else [Evidence("lag", lag, "s")]
+    if unfenced:
+        evidence.append(Evidence("until the new leader is ready", unfenced, "s"))
+    if lost_seconds is not None:
+        evidence.append(Evidence("loss", lost_seconds, "s"))
+    if rpo is not None:
+        evidence.append(Evidence("RPO", rpo, "s"))
+    return evidence
+
+
+def _severity_of_lost_writes(
+    store: Store, lost_scope: str | None, lag: float | None, rpo: float | None, *, is_unfenced: bool
+) -> Severity:
+    """Return ERROR only if replication lag alone breaks a declared RPO, and otherwise WARNING or INFO."""
+    is_manual_region_failover = lost_scope == "region" and stated(store.spec, "failover.automatic") is False
+    if rpo is None:
+        return INFO if lag is None or is_manual_region_failover else WARNING
+    return WARNING if is_unfenced else ERROR
 
 
 def _lost_writes_remedy(store: Store, rpo: float | None, *, is_unfenced: bool) -> Remedy:

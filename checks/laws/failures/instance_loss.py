@@ -174,30 +174,45 @@ def _describe_shortage(usage: Usage) -> str:
 
 def _run_more(component: Component, shortage: Shortage, resources: list[Usage], analyses: Analyses) -> Remedy:
     """Return the instruction to run enough instances, without a period."""
-    worst, after = shortage
+    worst, with_one_down = shortage
     field = instances_field(component)
-    is_fixed = stated(component.spec, field) == worst.serving
+    has_fixed_count = stated(component.spec, field) == worst.serving
     if isinstance(component, Broker):  # its `capacity` is that of all nodes together
-        return f"Add nodes, then raise `{after.field}` to " + edit(after.field, after.enough(NEAR))
+        return f"Add nodes, then raise `{with_one_down.field}` to " + edit(
+            with_one_down.field, with_one_down.enough(NEAR)
+        )
     # An instance may run several consumers, so their number does not give that of the instances.
-    if not is_fixed and worst.resource == "consumers":
+    if not has_fixed_count and worst.resource == "consumers":
         return f"Run more `{field}` at peak"
+    # Size for every resource that grows with these instances, unless other work already takes all of it.
     per_instance_usages = [
         usage for usage in resources if usage.serving == worst.serving and usage.each and usage.taken < 1
     ]
     count = _count_with_spare(worst, per_instance_usages)
-    if not is_fixed:
+    if not has_fixed_count:
         return manual_step(f"Run {count} {field} of '{component.label}' at peak")
+    return _raise_fixed_count(component, field, count, worst.serving, per_instance_usages, analyses)
+
+
+def _raise_fixed_count(
+    component: Component,
+    field: str,
+    count: int,
+    current_count: float,
+    per_instance_usages: list[Usage],
+    analyses: Analyses,
+) -> Remedy:
+    """Return the instruction to raise `field` to at least `count`, with any consumers and partitions this needs."""
     consumer_shortages = [
         usage
         for usage, _ in shortages(per_instance_usages, analyses.load, ONE_INSTANCE)
         if usage.resource == "consumers"
     ]
     if consumer_shortages:  # with one more, a lost instance leaves the consumers that keep up today
-        count = max(count, int(worst.serving) + 1)
+        count = max(count, int(current_count) + 1)
     advice = "Run " + edit_instances(component, field, count) + f" {field} of '{component.label}'"
     consumes_with_count = [
-        usage.element for usage in consumer_shortages if stated(usage.element.spec, "instances") == worst.serving
+        usage.element for usage in consumer_shortages if stated(usage.element.spec, "instances") == current_count
     ]
     if consumes_with_count:  # more replicas alone start no consumer
         advice += ", each with a consumer (" + quoted_on_each(f"instances: {count}", consumes_with_count) + ")"

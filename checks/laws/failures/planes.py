@@ -145,6 +145,7 @@ def _hard_dependency_finding(component: Component, crossing: Crossing, dependant
         at=crossing.edge.item,
         field=crossing.field,
         key=component.name,
+        # Warn if an SLO needs the call, unless it is only made by operations that call nothing else.
         severity=WARNING if crossing.promised and not crossing.restricted else INFO,
         message=f"'{source}' can't serve requests without "
         f"{_label_with_role(component)}{stopped_flows_note}{restriction_note}",

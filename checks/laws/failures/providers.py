@@ -16,7 +16,9 @@ def is_sole_provider(component: Component) -> bool:
         return True
     kind = stated(component.spec, "kind") if isinstance(component, Network) else None
     is_dns = kind == "resolver" and stated(component.system.manifest.operations, "dns.providers") is None
-    is_edge = is_dns or kind == "cdn" or (isinstance(component, Cache) and bool(component.entered_by))
+    # A cache at which flows enter acts as a CDN.
+    is_cdn = kind == "cdn" or (isinstance(component, Cache) and bool(component.entered_by))
+    is_edge = is_dns or is_cdn
     if not is_edge or has_nodes(component) or failover_targets(component):
         return False
     providers = stated(component.spec, "domains.provider")

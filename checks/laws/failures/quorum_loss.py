@@ -134,9 +134,8 @@ def quorum_lost_with_a_domain(component: Component, analyses: Analyses) -> Itera
         severity = severity_of(point)
         if severity is not None:
             # Losing a rack is a separate risk, so it mustn't cause the loss of a zone to be reported twice.
-            is_alone = all(
-                other.scope != point.scope and other.scope not in ("zone", "region") for other in other_losses
-            )
+            overlapping_scopes = (point.scope, "zone", "region")
+            is_alone = not any(other.scope in overlapping_scopes for other in other_losses)
             yield _quorum_finding(component, point, severity, analyses, alone=is_alone)
     if missing_fields:
         raise Unknown(*missing_fields)
@@ -145,13 +144,16 @@ def quorum_lost_with_a_domain(component: Component, analyses: Analyses) -> Itera
 def _quorum_finding(
     component: Component, point: SinglePoint, severity: Severity, analyses: Analyses, *, alone: bool
 ) -> Finding:
-    """Return the finding that the loss of a failure domain leaves too few members for a quorum."""
+    """Return the finding that the loss of a failure domain leaves too few members for a quorum.
+
+    With `alone`, the lost quorum explains all such outages, so this replaces other checks' findings on them.
+    """
     domain = point.element
     assert isinstance(domain, Domain)
     quorum = election_of(need(component, redundancy(component)))
     name = component.label
     place = domain.quoted_label
-    host = component.host
+    host = component.host  # a topic's broker, or otherwise the component itself
     members = "members" if host is component else "in-sync replicas"
     own_impact = with_own_hits(point, analyses)
     return Finding(

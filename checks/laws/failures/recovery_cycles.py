@@ -223,16 +223,22 @@ def _cycle_severity(cycle: RecoveryCycle, analyses: Analyses) -> Severity:
     has_objectives = any(
         flow.system is member.system for flow in analyses.promises.of_availability for member in cycle.members
     )
+    if has_objectives:
+        return WARNING  # the system has SLOs, but none of them needs the cycle
     # A draft rarely declares which calls are optional, so a call that seems required may not be.
-    return WARNING if has_objectives or any(need.why.kind == "request" for need in cycle.needs) else ERROR
+    return WARNING if any(need.why.kind == "request" for need in cycle.needs) else ERROR
 
 
 def _is_proxy_controlling_its_store(cycle: RecoveryCycle) -> bool:
     """Return whether the cycle is only a proxy that passes requests to a store and controls its failover."""
     # Such a proxy usually still runs while the store is down, and can fail it over.
-    if cycle.closing.why.kind != "controller" or len(cycle.members) != 2 or cycle.needs[0].why.kind != "request":
+    if cycle.closing.why.kind != "controller" or len(cycle.members) != 2:
         return False
     proxy = cycle.members[0]
+    need_for_store = cycle.needs[0]
+    if need_for_store.why.kind != "request":
+        return False
+    # Anything that receives requests counts as a proxy here.
     return bool(proxy.entered_by) or is_proxy(proxy) or any(edge.kind in ("call", "through") for edge in proxy.incoming)
 
 
@@ -242,6 +248,7 @@ def _describe_outcome(cycle: RecoveryCycle) -> str:
     failed = cycle.members[-1].label
     needed = cycle.members[0].label
     members = _name_members(cycle)
+    # "partly" means that only some requests form the cycle, and "together" that its members must fail at once.
     if cycle.certainty == "partly":
         return f"{members} can deadlock on startup after a full shutdown"
     if cycle.place:

@@ -28,14 +28,15 @@ def second_region(component: Component, analyses: Analyses) -> Iterator[Finding]
     losses = analyses.single_failures.losses
     if losses.failover_targets(component, region) and not losses.is_stopped(component, region):
         return  # LAW123 checks that failover
-    flows = list(_flows_from_other_regions(component, region, analyses))
-    stopped_flows = [flow for flow, _ in flows]
+    flow_homes = list(_flows_from_other_regions(component, region, analyses))
+    stopped_flows = [flow for flow, _ in flow_homes]
     edges_on_path = [edge for edge in crossing_edges if _is_on_path(edge, stopped_flows, analyses)]
     if not edges_on_path:
         return
+    # Prefer a caller whose requests fail without the component.
     caller = max(edges_on_path, key=lambda edge: edge.fails_requests).source
     names = [flow.name for flow in stopped_flows]
-    homes = list(dict.fromkeys(home.name for _, home in flows))
+    homes = list(dict.fromkeys(home.name for _, home in flow_homes))
     home_regions = listed_names(homes, most=NAMED)
     calls = [edge.item for edge in edges_on_path if isinstance(edge.item, Call) and edge.source is caller]
     run_at_home = f"Run '{component.label}' in {home_regions} too (`zones`)"
@@ -44,9 +45,9 @@ def second_region(component: Component, analyses: Analyses) -> Iterator[Finding]
         field="zones",
         severity=INFO if all(_has_low_stakes(flow, analyses) for flow in stopped_flows) else WARNING,
         message=(
-            f"{upper_first(name_flows(names, NAMED))} {'runs' if len(flows) == 1 else 'run'} in {home_regions}, "
+            f"{upper_first(name_flows(names, NAMED))} {'runs' if len(flow_homes) == 1 else 'run'} in {home_regions}, "
             f"but '{caller.label}' depends on '{component.label}' in '{region.name}'. "
-            f"Losing either region takes down {'the flow' if len(flows) == 1 else 'these flows'}"
+            f"Losing either region takes down {'the flow' if len(flow_homes) == 1 else 'these flows'}"
         ),
         summary=f"'{caller.label}' needs '{component.label}' in another region",
         evidence=(
@@ -74,10 +75,14 @@ def _has_low_stakes(flow: Flow, analyses: Analyses) -> bool:
 def _is_on_path(edge: Dependency, flows: list[Flow], analyses: Analyses) -> bool:
     """Return whether requests of any of the flows take the edge."""
     dependent_flows = {hit.flow for hit in analyses.single_failures.hits(edge.source)}
-    flows_at_source = (flow for flow in flows if flow in dependent_flows or flow.entry is edge.source)
-    return any(
-        not isinstance(edge.item, Call) or request_makes(edge.item, flow) is not False for flow in flows_at_source
-    )
+    for flow in flows:
+        reaches_source = flow in dependent_flows or flow.entry is edge.source
+        if not reaches_source:
+            continue
+        # `request_makes` returns None for "maybe", which counts too.
+        if not isinstance(edge.item, Call) or request_makes(edge.item, flow) is not False:
+            return True
+    return False
 
 
 def _flows_from_other_regions(

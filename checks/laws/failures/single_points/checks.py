@@ -148,6 +148,7 @@ def single_point_of_failure(component: Component, analyses: Analyses) -> Iterato
     loss = max(losses_of(component, analyses), key=_rank_of, default=None)
     if loss is not None:
         yield replace(finding_of(loss, grade_of(loss)), lost=(component.host.label,))
+    # An incompletely declared cache or buffer may hide a more severe loss.
     if loss is None or grade_of(loss).severity is INFO:
         _ask_for_protections(component, "instance", analyses)
     if loss is None and not analyses.single_failures.is_used(component):
@@ -161,12 +162,13 @@ def _ask_for_protections(component: Component, scope: str, analyses: Analyses) -
 
     The field belongs to a protection, such as a cache or buffer, that may cover the outage.
     """
-    points, missing = analyses.lapses.in_doubt(component)
-    severities = (severity_of(point) for point in points if point.scope == scope)
+    possible_outages, unset_fields = analyses.lapses.in_doubt(component)
+    severities = (severity_of(point) for point in possible_outages if point.scope == scope)
     if any(severity is not None and severity > INFO for severity in severities):
         from archlint.analysis.capabilities.places import unknown_at
 
-        raise Unknown(*(route for field in missing for route in unknown_at(field.at, field.field).fields))
+        paths = [path for unset in unset_fields for path in unknown_at(unset.at, unset.field).fields]
+        raise Unknown(*paths)
 
 
 def _rank_of(loss: Loss) -> tuple[int, bool]:
