@@ -46,7 +46,8 @@ def _scalar_bounds(text: str) -> tuple[list[int], list[int]]:
             if isinstance(event, ScalarEvent):
                 key = previous
                 previous = event.value
-                if event.style == "|" and key in _KEYS_WITH_YAML:
+                is_embedded_yaml = event.style == "|" and key in _KEYS_WITH_YAML
+                if is_embedded_yaml:  # a `#` in it does start a comment
                     continue
                 marks: Any = event
                 start = marks.start_mark.index

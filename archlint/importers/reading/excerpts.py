@@ -33,7 +33,7 @@ _MORE_THAN_A_WORD = re.compile(r"\W*+\w\S*+ ++\S|\S*?:\d")
 _LITERAL = re.compile(
     r"""[\w"-]++[ \t]*+[:=][ \t]*+(?:"?(\d{1,9}|true|false)"?(?=[ \t]*+(?:[,}#\r\n]|//|$))|([\[{])(?!\s*+for\b))"""
 )
-_IN_TEXT = "\n"
+_INSIDE_TEXT_BLOCK = "\n"
 """A placeholder for the keys inside a block of text, such as an inline patch."""
 _MAX_EXCERPT_LENGTH = 250
 """No key or name has more characters."""
@@ -63,16 +63,23 @@ def _public_value(key: str, origin: Origin, printed: Container[str]) -> str:
     end_of_key = origin.start + len(key)
     if harmless := _NUMBER_OR_SWITCH.match(origin.file.text, end_of_key):
         return harmless[0]
-    value = _VALUE.match(origin.file.text, end_of_key)
-    if value is None or value[2] not in printed or holds_credentials(key + value[0]):
+    match = _VALUE.match(origin.file.text, end_of_key)
+    if match is None:
         return ""
-    return value[0]
+    with_separator, bare_value = match.group(0, 2)
+    # Any other value is only safe if the finding prints it anyway.
+    if bare_value not in printed or holds_credentials(key + with_separator):
+        return ""
+    return with_separator
 
 
 def literal_at(origin: Origin) -> str:
     """Return the number or switch of the key at the origin, or the bracket that opens its collection; else ""."""
     literal = _LITERAL.match(origin.file.text, origin.start)
-    return "" if literal is None else literal[1] or literal[2]
+    if literal is None:
+        return ""
+    number_or_boolean, opening_bracket = literal.groups("")
+    return number_or_boolean or opening_bracket
 
 
 def key_path(origin: Origin) -> str:
@@ -85,7 +92,7 @@ def key_path(origin: Origin) -> str:
     except SourceError:
         return ""
     for keys in routes:
-        if keys and _IN_TEXT not in keys and all(safe_excerpt(key) == key for key in keys):
+        if keys and _INSIDE_TEXT_BLOCK not in keys and all(safe_excerpt(key) == key for key in keys):
             return ".".join(keys)
     return ""
 
@@ -97,14 +104,16 @@ def _documents_of(file: SourceFile) -> tuple[Part, ...]:
     except SourceError:
         if not file.name.endswith((".yaml", ".yml")):
             raise
+        # Parse it as plain YAML. A document with `apiVersion` is a template of a Kubernetes object, not Helm values.
         return tuple(document for document in file.read_with(read_yaml) if not document["apiVersion"])
 
 
 def _keys_to(part: Part, index: int) -> list[str]:
     """Return the keys that lead from `part` to the character at `index`. Raises SourceError."""
     if isinstance(part.value, str) and "\n" in part.value and index > part.value_origin.start:
+        # Of all multi-line strings, only inline Helm `values` are searched as YAML. Others get a placeholder key.
         documents = embedded(part) if part.name == "values" else ()
-        return _keys_to(documents[0], index) if documents else [_IN_TEXT]
+        return _keys_to(documents[0], index) if documents else [_INSIDE_TEXT_BLOCK]
     if part.is_list:
         for position, (start, end) in enumerate(part.value.values_at):
             if start <= index < end:
@@ -114,7 +123,8 @@ def _keys_to(part: Part, index: int) -> list[str]:
         for key, (start, end) in part.value.values_at.items():
             if part.value.keys_at[key][0] == index or start <= index < end:
                 # In a pair of `name` and `value`, the name is used as the key.
-                return [(key == "value" and part["name"].text()) or key, *_keys_to(part[key], index)]
+                pair_name = part["name"].text() if key == "value" else None
+                return [pair_name or key, *_keys_to(part[key], index)]
     return []
 
 

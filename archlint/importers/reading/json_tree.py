@@ -114,9 +114,10 @@ class _ValueBuilder:
         """Consume the tokens of an array whose `[` is at `start`, and return its items and span."""
         items = Items()
         for token in self._tokens:
-            if token[0] == "]":
-                return items, (start, token[2])
-            if token[0] == ",":
+            text, _, end = token
+            if text == "]":
+                return items, (start, end)
+            if text == ",":
                 continue
             value, span = self.value(token, depth)
             items.append(value)

@@ -43,8 +43,9 @@ class RecordPacker(Packer):
 
     def unpack(self, data: Any) -> Any:
         """Return the value that `pack` turned into `data`."""
-        self._places = [(self._files[number], (start, end)) for number, start, end in data[0]]
-        return self._unpack_any(data[1])
+        positions, packed = data
+        self._places = [(self._files[number], (start, end)) for number, start, end in positions]
+        return self._unpack_any(packed)
 
     def _pack_any(self, value: Any) -> Any:
         """Return a scalar, collection, part, file or record as data for JSON. A repeated record is a reference."""

@@ -36,14 +36,15 @@ class Packer:
         """In the order in which they were packed or unpacked. One that stands in several parts is kept once."""
 
     def described(self, parts: Iterable[Part]) -> list[object]:
-        """Return a cache key for the parts: all their contents, but positions only for those in `files`.
+        """Return a cache key for the parts: their names and values, and their offsets if in the packer's own files.
 
         This also numbers the positions, so that packed parts can refer to them.
         """
         cache_key: list[object] = []
         for name, value, file, key_span, (start, end) in entries_in(parts):
             file_number = self._file_numbers.setdefault(file, len(self._file_numbers))
-            spans = (key_span, start, end) if file_number < len(self._files) else None
+            is_own_file = file_number < len(self._files)
+            spans = (key_span, start, end) if is_own_file else None
             cache_key += (
                 name,
                 file_number,
@@ -52,7 +53,9 @@ class Packer:
                 self._place_number(file, (start, end)),
             )
             # The source text can change a value's meaning, as with `off` in or out of quotes.
-            cache_key.append(file.text[start : max(min(end, start + _LONGEST_WORD), start + 2)])
+            sample_length = max(2, min(end - start, _LONGEST_WORD))
+            cache_key.append(file.text[start : start + sample_length])
+            # A collection only adds its type and size, because its children are entries of their own.
             cache_key.append((isinstance(value, Fields), len(value)) if isinstance(value, Fields | Items) else value)
         return cache_key
 
@@ -61,18 +64,18 @@ class Packer:
 
         Raises LookupError for a part whose position is neither in `files` nor described, or whose value is not data.
         """
-        known_count = len(self._places)
+        position_count = len(self._places)
         packed = [self._entry(*part.entry) for part in parts]
-        added = [(self._file_numbers[file], *span) for file, span in self._places[known_count:]]
+        new_positions = [(self._file_numbers[file], *span) for file, span in self._places[position_count:]]
         # Higher numbers belong to files outside `files`, whose new positions can't be restored.
-        if any(number >= len(self._files) for number, *_ in added):
+        if any(number >= len(self._files) for number, *_ in new_positions):
             raise LookupError
-        return added, packed
+        return new_positions, packed
 
     def unpacked(self, data: Any) -> list[Part]:
         """Return the parts that `packed` turned into `data`."""
-        added, packed = data
-        self._places += ((self._files[number], (start, end)) for number, start, end in added)
+        new_positions, packed = data
+        self._places += ((self._files[number], (start, end)) for number, start, end in new_positions)
         return [self._part(*entry) for entry in packed]
 
     def _place_number(self, file: SourceFile, span: Span) -> int:
@@ -114,10 +117,10 @@ class Packer:
 
     def _part(self, name: str | int, key_at: int, value_at: int, value: Any) -> Part:
         """Return the Part of a packed entry. `key_at` and `value_at` are the numbers of its positions."""
-        file, span = self._places[key_at]
-        return Part(
-            file, self._unpack_value(*value) if type(value) is list else value, span, self._places[value_at][1], name
-        )
+        file, key_span = self._places[key_at]
+        _, value_span = self._places[value_at]
+        is_scalar = type(value) is not list
+        return Part(file, value if is_scalar else self._unpack_value(*value), key_span, value_span, name)
 
     def _unpack_value(self, kind: str, *data: Any) -> object:
         """Return the value of a tagged list that `_pack_value` made."""
@@ -145,15 +148,21 @@ class Packer:
     def _unpack_fields(
         self, entries: list[Any], targets: object, is_open: bool, repeated: list[str], templates: Any
     ) -> Fields:
+        """Rebuild a mapping from its packed entries, in which each position is an index into `_places`."""
         fields = Fields() if targets is None else LinkedFields()
         places = self._places
         fields.is_open = is_open
         fields.repeated = tuple(repeated)
         fields.files = {}
         for key, key_at, value_at, value in entries:
-            fields[key] = self._unpack_value(*value) if type(value) is list else value
-            (fields.files[key], fields.keys_at[key]) = places[key_at]
-            fields.values_at[key] = places[value_at][1]
+            is_scalar = type(value) is not list
+            fields[key] = value if is_scalar else self._unpack_value(*value)
+            fields.files[key], fields.keys_at[key] = places[key_at]
+            _, fields.values_at[key] = places[value_at]
         if templates:
-            fields.templates = {key: Origin(places[number][0], *places[number][1]) for key, number in templates.items()}
+            origins = {}
+            for key, number in templates.items():
+                file, (start, end) = places[number]
+                origins[key] = Origin(file, start, end)
+            fields.templates = origins
         return fields

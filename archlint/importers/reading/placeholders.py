@@ -18,7 +18,7 @@ TEMPLATE_ENDINGS = ("j2", "jinja", "jinja2", "erb", "tpl", "tmpl", "template", "
 """The suffixes that follow `.yaml` in the name of a template."""
 
 _START = re.compile(r"\{\{|\{%|\{#|<%")
-_ENDS = {"{{": "}}", "{%": "%}", "{#": "#}", "<%": "%>"}
+_CLOSER_BY_OPENER = {"{{": "}}", "{%": "%}", "{#": "#}", "<%": "%>"}
 _MAX_TAG_LENGTH = 2000
 _MAX_PLACEHOLDERS = 2000
 _WORD = re.compile(r"[\w$]+|\S")
@@ -42,21 +42,29 @@ def read_template_with_gaps(file: SourceFile) -> tuple[tuple[Part, ...], Extent]
     These are conditions, loops and holes. A hole is a tag on a line of its own, which may print anything.
     """
     template = _Template(file.text)
-    hidden = [*template.dropped, *((hole, hole) for hole in template.holes)]
+    unknown_spans = [*template.dropped, *((hole, hole) for hole in template.holes)]
     documents = read_edited(file, template.edits)
     whole_document_blocks: list[Span] = []
-    ends = [part.value_origin.start for part in documents[1:]] + [len(file.text)]
-    for part, end in zip(documents, ends, strict=False):
-        starts = _child_starts(part.value)
+    ends = [document.value_origin.start for document in documents[1:]] + [len(file.text)]
+    for document, end in zip(documents, ends, strict=False):
+        start = document.value_origin.start
         # A block around a whole document doesn't make its values unknown.
-        enclosing = [block for block in template.blocks if starts and block[0] <= min(starts) <= max(starts) < block[1]]
-        start = part.value_origin.start
-        blocks = [block for block in template.blocks if block not in enclosing and block[0] < end and start < block[1]]
-        _mark_unknown(part.value, blocks, [hole for hole in template.holes if start < hole < end], set())
-        hidden += blocks
+        enclosing = _blocks_around(document, template.blocks)
+        overlapping = [(opens, closes) for opens, closes in template.blocks if opens < end and start < closes]
+        inner_blocks = [block for block in overlapping if block not in enclosing]
+        _mark_unknown(document.value, inner_blocks, [hole for hole in template.holes if start < hole < end], seen=set())
+        unknown_spans += inner_blocks
         whole_document_blocks += enclosing
-    origins = (Origin(file, *span) for span in hidden if span not in whole_document_blocks)
+    origins = (Origin(file, *span) for span in unknown_spans if span not in whole_document_blocks)
     return documents, frozenset().union(*map(extent_of_span, origins))
+
+
+def _blocks_around(document: Part, blocks: Sequence[Span]) -> list[Span]:
+    """Return the blocks that enclose all top-level entries of a document."""
+    entry_starts = _child_starts(document.value)
+    if not entry_starts:
+        return []
+    return [(start, end) for start, end in blocks if start <= min(entry_starts) and max(entry_starts) < end]
 
 
 def _placeholder_spans(text: str) -> Iterator[Span]:
@@ -64,7 +72,7 @@ def _placeholder_spans(text: str) -> Iterator[Span]:
     index = 0
     while opening := _START.search(text, index):
         start, index = opening.span()
-        end = text.find(_ENDS[opening[0]], index, index + _MAX_TAG_LENGTH)
+        end = text.find(_CLOSER_BY_OPENER[opening[0]], index, index + _MAX_TAG_LENGTH)
         line = text[max(0, start - _MAX_TAG_LENGTH) : start].rpartition("\n")[2]
         is_shell_length = opening[0] == "{#" and line.endswith("$")  # as in `${#name}`
         is_commented_out = opening[0] != "<%" and line.lstrip().startswith("#")
@@ -127,25 +135,27 @@ class _Template:
         elif role == "closes" and self._open_blocks:
             self._close_block(*self._open_blocks.pop(), end)
             return
+        # A printing tag alone on its line may insert whole lines (a hole). Elsewhere it is one unknown value.
         is_hole = role == "prints" and self._starts_line(start) and self._ends_line(end)
         if is_hole:
             self.holes.append(start)
         self.edits.append((start, end, UNKNOWN_TEXT if role == "prints" and not is_hole else ""))
 
-    def _close_block(self, start: int, branch: int | None, end: int) -> None:
+    def _close_block(self, start: int, else_start: int | None, end: int) -> None:
         """Record a finished block and remove its other branches. A block within one line becomes an unknown value."""
         if "\n" not in self._text[start:end] and not self._starts_line(start):
             self._replace(start, end, UNKNOWN_TEXT)
             return
         self.blocks.append((start, end))
-        if branch is None:
+        if else_start is None:
             delimiter = self._text[start : start + 2]
             closing_tag_start = self._text.rindex(delimiter, start, end)
             self._replace(closing_tag_start, end, "")
         else:
-            self._replace(branch, end, "")
-            self.holes.append(branch)
-            self.dropped.append((branch, end))
+            self._replace(else_start, end, "")
+            # The dropped branches may add lines at this position.
+            self.holes.append(else_start)
+            self.dropped.append((else_start, end))
 
     def _replace(self, start: int, end: int, text: str) -> None:
         """Add an edit that replaces a span with `text`, and absorb the earlier edits that overlap the span."""
@@ -156,12 +166,15 @@ class _Template:
     def _starts_line(self, index: int) -> bool:
         """Return whether only spaces or other template tags come before `index` on its line."""
         before = self._text[max(0, index - _MAX_TAG_LENGTH) : index].rpartition("\n")[2].strip()
-        return not before or (before.startswith(tuple(_ENDS)) and before.endswith(tuple(_ENDS.values())))
+        return not before or (
+            before.startswith(tuple(_CLOSER_BY_OPENER)) and before.endswith(tuple(_CLOSER_BY_OPENER.values()))
+        )
 
     def _ends_line(self, index: int) -> bool:
         """Return whether only spaces, a comment or other template tags follow `index` on its line."""
         after = self._text[index : index + _MAX_TAG_LENGTH].partition("\n")[0].strip()
-        return not after or after.startswith("#") or (after.startswith(tuple(_ENDS)) and ": " not in after)
+        # With a `: ` after them, the tags are part of a YAML key.
+        return not after or after.startswith("#") or (after.startswith(tuple(_CLOSER_BY_OPENER)) and ": " not in after)
 
 
 def _child_starts(value: object) -> list[int]:
@@ -183,22 +196,22 @@ def _mark_unknown(value: object, blocks: Sequence[Span], holes: list[int], seen:
     starts = _child_starts(value)
     entries: Any = value
     keys = list(entries if isinstance(value, Fields) else range(len(value)))
-    is_open = any(hole < starts[0] for hole in holes)
+    may_have_more_entries = any(hole < starts[0] for hole in holes)
     trailing_holes = []
     for key, start, end in zip(keys, starts, [*starts[1:], None], strict=True):
         entry_holes = [hole for hole in holes if start < hole and (end is None or hole < end)]
         child = entries[key]
-        if any(block_start <= start < block_end for block_start, block_end in blocks) or (
-            entry_holes and child is None
-        ):
+        is_inside_block = any(block_start <= start < block_end for block_start, block_end in blocks)
+        is_filled_by_hole = child is None and bool(entry_holes)
+        if is_inside_block or is_filled_by_hole:
             entries[key] = UNKNOWN
             trailing_holes = entry_holes
         else:
             trailing_holes = _mark_unknown(child, blocks, entry_holes, seen)
-        is_open = is_open or bool(trailing_holes)
-    if is_open and isinstance(value, Fields):
+        may_have_more_entries = may_have_more_entries or bool(trailing_holes)
+    if may_have_more_entries and isinstance(value, Fields):
         value.is_open = True
-    elif is_open and isinstance(value, Items):
+    elif may_have_more_entries and isinstance(value, Items):
         value.append(UNKNOWN)
         value.values_at.append(value.values_at[-1])
     return trailing_holes

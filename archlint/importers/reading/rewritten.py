@@ -35,14 +35,19 @@ def read_edited(file: SourceFile, edits: Iterable[Edit]) -> tuple[Part, ...]:
     starts = [0]
     originals = [(0, len(file.text))]
     copied_to = 0
-    length = 0
-    for start, end, text in edits:
-        pieces += file.text[copied_to:start], text
-        length += start - copied_to
-        starts += length, length + len(text)
-        originals += (start, end), (end, len(file.text))
+    edited_length = 0
+    for start, end, replacement in edits:
+        unchanged = file.text[copied_to:start]
+        pieces += [unchanged, replacement]
+        edited_length += start - copied_to
+        # The replacement maps to the span that it replaces.
+        starts.append(edited_length)
+        originals.append((start, end))
+        edited_length += len(replacement)
+        # What follows maps to the rest of the file.
+        starts.append(edited_length)
+        originals.append((end, len(file.text)))
         copied_to = end
-        length = length + len(text)
 
     def original_index(index: int) -> int:
         """Return the index in the file for an index in the edited text."""
@@ -96,20 +101,16 @@ def read_rendered(text: str, origin: Origin) -> tuple[Part, ...]:
     A value points at the template line with its key. A value that was filled in points at the line before. An unknown
     line makes its mapping open.
     """
-    from difflib import SequenceMatcher
-
     file = origin.file
     if text.strip() == UNKNOWN_TEXT:
         raise SourceError(file.name, "its content is unknown")
     if text == file.text:
         return read_text(text, file, lambda span: span)
+    # A wholly unknown line becomes an entry with an unknown key, so that the text still parses.
     lines = _HOLE.sub(rf"\1{UNKNOWN_TEXT}: {UNKNOWN_TEXT}", text).splitlines(keepends=True)
     template_lines = file.text[origin.start :].splitlines(keepends=True)[: min(3 * len(lines), _MAX_MATCHED_LINES)]
-    # Align the rendered lines with the template's by their YAML keys.
-    keys = [line.partition(":")[0].strip() for line in lines[:_MAX_MATCHED_LINES]]
-    template_keys = [line.partition(":")[0].strip() for line in template_lines]
-    blocks = SequenceMatcher(None, keys, template_keys).get_matching_blocks()
-    matched = {block.a + offset: block.b + offset for block in blocks for offset in range(block.size)}
+    matched = _align_by_keys(lines[:_MAX_MATCHED_LINES], template_lines)
+    # For each rendered line: the template line of the nearest match at or above it.
     last_matched = list(accumulate((matched.get(number, 0) for number in range(len(lines) + 1)), max))
     starts = [0, *accumulate(map(len, lines))]
     template_starts = [0, *accumulate(map(len, template_lines))]
@@ -126,6 +127,16 @@ def read_rendered(text: str, origin: Origin) -> tuple[Part, ...]:
         return origin.start + template_starts[matched[line_index]] + max(0, min(column, len(line.rstrip())))
 
     return read_text("".join(lines), file, lambda span: (original_index(span[0]), original_index(span[1])))
+
+
+def _align_by_keys(lines: list[str], template_lines: list[str]) -> dict[int, int]:
+    """Map the index of each rendered line to that of the template line with the same YAML key, if there is one."""
+    from difflib import SequenceMatcher
+
+    keys = [line.partition(":")[0].strip() for line in lines]
+    template_keys = [line.partition(":")[0].strip() for line in template_lines]
+    blocks = SequenceMatcher(None, keys, template_keys).get_matching_blocks()
+    return {start + offset: template_start + offset for start, template_start, size in blocks for offset in range(size)}
 
 
 def read_text(text: str, file: SourceFile, place: Callable[[Span], Span]) -> tuple[Part, ...]:

@@ -61,11 +61,11 @@ class _DeploymentTreeBuilder:
     def __init__(self, file: SourceFile) -> None:
         self._file = file
         self._next_event = _events_with_tokens(file.text) if "#{" in file.text else LOADER(file.text).get_event
-        self._plain = Memo()
+        self._unquoted_values = Memo()
         self._anchors: dict[str, _Anchor] = {}
         self._open_anchors: set[str] = set()
-        self._nodes = 0
-        self._expanded = 0
+        self._written_node_count = 0
+        self._aliased_node_count = 0
 
     def documents(self) -> list[Part]:
         """Read the whole file and return its documents that are not empty."""
@@ -82,11 +82,11 @@ class _DeploymentTreeBuilder:
 
     def _read_node(self, event: Any, depth: int) -> tuple[Any, Span]:
         """Read the node that starts with `event`, and return its value and span."""
-        self._nodes += 1
+        self._written_node_count += 1
         kind = type(event)
         if kind is ScalarEvent:
             # `implicit[0]` marks an unquoted scalar, whose type is inferred from its text.
-            value: Any = self._plain[event.value] if event.implicit[0] else event.value
+            value: Any = self._unquoted_values[event.value] if event.implicit[0] else event.value
             start = event.start_mark.index
             end = event.end_mark.index
             if event.anchor is not None or event.tag is not None:
@@ -123,8 +123,8 @@ class _DeploymentTreeBuilder:
         if event.anchor not in self._anchors:
             self._raise_at(event, "the alias refers to an undefined anchor", SyntaxFault)
         value, size = self._anchors[event.anchor]
-        self._expanded += size
-        if self._expanded > MAX_EXPANDED:
+        self._aliased_node_count += size
+        if self._aliased_node_count > MAX_EXPANDED:
             self._raise_at(event, f"aliases expand to more than {MAX_EXPANDED} nodes")
         return value
 
@@ -132,7 +132,7 @@ class _DeploymentTreeBuilder:
         """Read the mapping or sequence that starts with `event`, and return its value and span."""
         if depth >= MAX_DEPTH:
             self._raise_at(event, f"the data is nested more than {MAX_DEPTH} levels deep")
-        nodes_before = self._nodes + self._expanded
+        nodes_before = self._written_node_count + self._aliased_node_count
         if event.anchor is not None:
             self._open_anchors.add(event.anchor)
         build = self._read_mapping if type(event) is MappingStartEvent else self._read_sequence
@@ -140,7 +140,9 @@ class _DeploymentTreeBuilder:
         value = self._apply_tag(event, value)
         if event.anchor is not None:
             self._open_anchors.discard(event.anchor)
-            self._anchors[event.anchor] = (value, self._nodes + self._expanded - nodes_before + 1)
+            # Each alias of this anchor counts this many nodes towards the expansion limit.
+            size = self._written_node_count + self._aliased_node_count - nodes_before + 1
+            self._anchors[event.anchor] = (value, size)
         return value, (event.start_mark.index, end)
 
     def _read_mapping(self, depth: int) -> tuple[Fields, int]:

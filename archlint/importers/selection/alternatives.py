@@ -11,18 +11,15 @@ from archlint.importers.selection.layout import Layout
 
 
 def not_chosen(candidates: Candidates[Alternative]) -> RuleMatches[Alternative]:
-    """Choose one alternative, and yield each of the others with its environment's name.
+    """Choose one alternative and record its environment. Yield each of the others with its environment's name.
 
-    The candidates must be sorted with the likeliest first. If a choice is required and none is for the wanted
-    environment, fall back to one that doesn't clearly name another environment.
+    The candidates, such as values files, must be sorted with the likeliest first.
     """
     layout = candidates.layout
     labels = {option: read_path(layout.name_of(option.path)).label for option in candidates.left}
-    fitting = [option for option in labels if layout.is_wanted(option.path)]
-    fitting += [option for option, label in labels.items() if option.is_needed and label is None]
-    fitting += [option for option, label in labels.items() if option.is_needed and label and not label.is_certain]
-    chosen = fitting[0] if fitting else None
+    chosen = _best_alternative(labels, layout)
     for option, label in labels.items():
+        # If one of several files must be chosen, a custom name such as `oslo.tfvars` names an environment too.
         uses_file_name = option.is_needed and len(labels) > 1 and not layout.is_stated(option.path)
         name = ""
         if label:
@@ -41,6 +38,14 @@ def not_chosen(candidates: Candidates[Alternative]) -> RuleMatches[Alternative]:
                 candidates.environments[option] = name
 
 
+def _best_alternative(labels: dict[Alternative, EnvironmentLabel | None], layout: Layout) -> Alternative | None:
+    """Return the first option for the wanted environment. If one is needed, accept one with no clear environment."""
+    wanted = [option for option in labels if layout.is_wanted(option.path)]
+    unlabelled = [option for option, label in labels.items() if option.is_needed and label is None]
+    uncertain = [option for option, label in labels.items() if option.is_needed and label and not label.is_certain]
+    return next(iter(wanted or unlabelled or uncertain), None)
+
+
 def stage_of_targets(layout: Layout, deployer: Deployer) -> str | None:
     """Return the stage of a deployer's first folder if all its folders have a stage, or else None."""
     stages = list(map(layout.stage_of, deployer.folders))
@@ -48,14 +53,12 @@ def stage_of_targets(layout: Layout, deployer: Deployer) -> str | None:
 
 
 def other_deployers(candidates: Candidates[Deployer]) -> RuleMatches[Deployer]:
-    """Yield the deployers of other environments, each with the environment's name.
+    """Yield the Argo CD and Flux objects (deployers) of other environments, each with the environment's name.
 
-    One file or generator may deploy several environments. A deployer's name only counts if it has a twin: another
-    deployer whose name differs only in the environment. The same goes for a Flux path, because Flux applies it only to
-    its own cluster, where `apps/dev` is a production namespace.
+    They are compared in groups of twins, whose names differ only in the environment, like `web-dev` and `web-prod`.
+    A deployer that the configuration lists as deployed is always kept.
     """
     layout = candidates.layout
-    wanted = candidates.layout.wanted
     folder_label = read_path(layout.folder).label
     twins: dict[object, dict[Deployer, EnvironmentLabel | None]] = {}
     for deployer in candidates.left:
@@ -63,22 +66,34 @@ def other_deployers(candidates: Candidates[Deployer]) -> RuleMatches[Deployer]:
             parsed = read_path(deployer.name)
             twins.setdefault(parsed.rest, {})[deployer] = _label_from_hints(deployer) or parsed.label
     for labels in twins.values():
-        has_twins = len({label and label.name for label in labels.values()}) > 1
-        wanted_labels = (
-            label
-            for label in labels.values()
-            if label and (wanted.matches(label.name) or (folder_label and folder_label.kind == label.kind))
-        )
-        chosen_environment = min((label.name for label in wanted_labels), key=wanted.rank, default=None)
-        for deployer, label in labels.items():
-            if (
-                label
-                and label.name != chosen_environment
-                and (has_twins or (deployer.is_of_argo and _label_from_hints(deployer)))
-            ):
+        yield from _choose_among_deployers(labels, folder_label, candidates)
+
+
+def _choose_among_deployers(
+    labels: dict[Deployer, EnvironmentLabel | None],
+    folder_label: EnvironmentLabel | None,
+    candidates: Candidates[Deployer],
+) -> RuleMatches[Deployer]:
+    """Choose one environment for variants such as `web-dev` and `web-prod`, and yield the deployers of the others.
+
+    It is the wanted environment, or that of the searched folder (`folder_label`). Kept deployers are assigned to it.
+    """
+    wanted = candidates.layout.wanted
+    has_several_environments = len({label.name if label else None for label in labels.values()}) > 1
+    folder_kind = folder_label.kind if folder_label else None
+    acceptable = (
+        label.name for label in labels.values() if label and (wanted.matches(label.name) or label.kind == folder_kind)
+    )
+    chosen = min(acceptable, key=wanted.rank, default=None)
+    for deployer, label in labels.items():
+        if label and label.name != chosen:
+            # For a lone deployer, only Argo CD's paths and destination count. Flux applies a path to its own
+            # cluster, where `apps/dev` is a production namespace.
+            is_label_reliable = has_several_environments or (deployer.is_of_argo and _label_from_hints(deployer))
+            if is_label_reliable:
                 yield deployer, label.name
-            elif chosen_environment and has_twins:
-                candidates.environments[deployer] = chosen_environment
+        elif chosen and has_several_environments:
+            candidates.environments[deployer] = chosen
 
 
 def _label_from_hints(deployer: Deployer) -> EnvironmentLabel | None:

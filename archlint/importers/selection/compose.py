@@ -29,11 +29,11 @@ DEPLOYMENT_WORDS = word_set("Compose file that deploys")
 _COMPOSE_WORDS = word_set("Compose file")
 _TOOLS = {tool: re.compile("|".join(names)) for tool, names in words_by_kind("image for developers").items()}
 RELOADING = re.compile(rf"\b(?:{'|'.join(word_list('server for development'))})(?![\w/-])|(?<!\S)--reload(?!\S)")
-_MODES = word_set("mode of a framework")
-_OWN_MODES = word_set("mode of an application")
+_FRAMEWORK_MODE_VARIABLES = word_set("mode of a framework")
+_APPLICATION_MODE_VARIABLES = word_set("mode of an application")
 _NO_PASSWORD = re.compile("|".join(word_list("store without a password")))
 _MACHINES = word_set("machine")
-_HOSTS_NO_CONTAINER = _MACHINES | word_set("function")
+_MACHINES_AND_FUNCTIONS = _MACHINES | word_set("function")
 """Machines may run the Compose project, and functions may only help it."""
 
 
@@ -46,6 +46,7 @@ def distinctive_words(path: str, *, whole: bool = False) -> list[str]:
 def is_wanted(layout: Layout, path: str) -> bool:
     """Return whether a Compose file is for the wanted environment, like `compose.live.yml` but not `live-index.yml`."""
     words = distinctive_words(path)
+    # Next to other words, an ambiguous one such as `live` names a component, so match the name without it.
     if len(words) > 1:
         words = [word for word in words if not _may_name_a_part(word)]
     name = posixpath.join(posixpath.dirname(layout.name_of(path)), "-".join(words) + ".yml")
@@ -121,13 +122,8 @@ def other_projects(candidates: Candidates[Project]) -> RuleMatches[Project]:
         return not _is_named_for_environment(layout, project), not is_deployed, project.path.count("/")
 
     whole_system = sorted((project for project in candidates.left if covers_whole_system(layout, project)), key=rank)
-    selected = [project for project in candidates.left if project not in whole_system]
-    named_projects = [project for project in selected if _is_named_for_environment(layout, project)]
-    if whole_system and (not named_projects or _is_named_for_environment(layout, whole_system[0])):
-        selected = [whole_system[0], *named_projects]
-    elif named_projects or any(covers_whole_system(layout, project) for project in candidates.set_aside):
-        selected = [project for project in selected if project in named_projects or _has_restart_policy(project)]
-    for project in candidates.left:  # a cluster runs many stacks
+    selected = _projects_to_read(whole_system, candidates)
+    for project in candidates.left:  # a Swarm cluster runs many stacks, so read each that adds services
         if project.is_swarm_stack and not any(_service_names(project) <= _service_names(other) for other in selected):
             selected.append(project)
     return (
@@ -135,6 +131,20 @@ def other_projects(candidates: Candidates[Project]) -> RuleMatches[Project]:
         for project in candidates.left
         if project not in selected and not layout.lies_in_stated(project.path)
     )
+
+
+def _projects_to_read(whole_system: list[Project], candidates: Candidates[Project]) -> list[Project]:
+    """Choose between the best project for the whole system, which is the first, and the projects for its parts."""
+    layout = candidates.layout
+    parts = [project for project in candidates.left if project not in whole_system]
+    production_parts = [project for project in parts if _is_named_for_environment(layout, project)]
+    # The whole system wins, unless only parts are named for the wanted environment.
+    if whole_system and (not production_parts or _is_named_for_environment(layout, whole_system[0])):
+        return [whole_system[0], *production_parts]
+    # Next to such parts, or to a rejected project for the whole system, a part needs a sign that it is deployed.
+    if production_parts or any(covers_whole_system(layout, project) for project in candidates.set_aside):
+        return [project for project in parts if project in production_parts or _has_restart_policy(project)]
+    return parts
 
 
 def is_left_over(layout: Layout, project: Project) -> bool:
@@ -145,20 +155,21 @@ def is_left_over(layout: Layout, project: Project) -> bool:
     """
     if project.is_swarm_stack:
         return False
-    deploys_only_machines = bool(project.technologies & _MACHINES) and project.technologies <= _HOSTS_NO_CONTAINER
+    deployed_by_others = project.technologies
+    others_deploy_only_machines = bool(deployed_by_others & _MACHINES) and deployed_by_others <= _MACHINES_AND_FUNCTIONS
     has_own_application = any(service.is_own for service in project.services)
-    if (
-        _wants_test_or_lower(layout)
-        or deploys_only_machines
-        or not has_own_application
-        or not _is_named_for_environment(layout, project)
-    ):
+    if _wants_test_or_lower(layout):  # such environments often do run on Compose
         return False
-    # Scripts identify a file with a generic name, such as `compose.yml`, by its folder.
-    names = (
-        posixpath.basename(path) if distinctive_words(path) else posixpath.dirname(path) for path in project.layers
-    )
-    return not any(map(layout.pipelines.may_run, filter(None, names))) and _do_others_deploy(project)
+    if others_deploy_only_machines or not has_own_application:
+        return False
+    if not _is_named_for_environment(layout, project):
+        return False
+    for path in project.layers:
+        # Scripts identify a file with a generic name, such as `compose.yml`, by its folder.
+        name = posixpath.basename(path) if distinctive_words(path) else posixpath.dirname(path)
+        if name and layout.pipelines.may_run(name):
+            return False
+    return _do_others_deploy(project)
 
 
 def _may_name_a_part(word: str) -> bool:
@@ -190,12 +201,15 @@ def _has_restart_policy(project: Project) -> bool:
 
 def _do_others_deploy(project: Project) -> bool:
     """Return whether files in other formats seem to deploy production instead of this Compose project."""
-    if project.technologies - _HOSTS_NO_CONTAINER:
+    deployed_by_others = project.technologies
+    # Machines may run this project and functions may only help it, but any other technology replaces it.
+    if deployed_by_others - _MACHINES_AND_FUNCTIONS:
         return True
     if any(service.survives_a_reboot and service.is_own for service in project.services):
         return False  # it keeps an application of its own running
     is_replaced = any(_may_replace(deployment, project) for deployment in project.unread())
-    return is_replaced or bool(project.technologies) or project.has_jobs
+    others_deploy_jobs = project.has_jobs
+    return is_replaced or bool(deployed_by_others) or others_deploy_jobs
 
 
 def _may_replace(deployment: UnreadDeployment, project: Project) -> bool:
@@ -234,7 +248,7 @@ def _signs_of_development(service: ComposeService) -> Iterator[str]:
         yield "mounts its source code into the container"
     for key, value, is_literal in service.variables:
         # Production may have these values too, by mistake or on a trusted network. But there it has a restart policy.
-        is_mode = key in _MODES or (key in _OWN_MODES and not service.is_restarted)
+        is_mode = key in _FRAMEWORK_MODE_VARIABLES or (key in _APPLICATION_MODE_VARIABLES and not service.is_restarted)
         if is_mode and is_literal and FOR_DEVELOPMENT.search(value):
             yield f"sets {key} for development"
         if _NO_PASSWORD.match(f"{key}={value}") and not service.is_restarted:

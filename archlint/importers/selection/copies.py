@@ -36,6 +36,7 @@ def copied_roots(candidates: Candidates[str]) -> RuleMatches[str]:
             if len(differences) != 1:
                 continue
             name, wanted_name = differences[0]
+            # The differing folder must be configured, or name only an environment: `prod`, but not `prod-db`.
             is_environment_folder = candidates.layout.is_stated(wanted_root) or not read_path(wanted_name).rest
             if is_environment_folder and not candidates.evidence.differ(folder, wanted_root):
                 yield folder, name
@@ -56,10 +57,12 @@ def same_applications(candidates: Candidates[str]) -> RuleMatches[str]:
     wanted = candidates.layout.wanted
     applications = candidates.evidence.applications
     paths = sorted((path for path in candidates.left if path in applications), key=wanted.rank)
+    # A stem is the `rest` of a path without its environment: `fly` for `fly.production.toml`.
     wanted_stems = {read_path(path).rest for path in paths if wanted.matches(path)}
     deployed: set[object] = set()
     for path in paths:
-        if applications[path] in deployed or (read_path(path).rest in wanted_stems and not wanted.matches(path)):
+        is_duplicate = applications[path] in deployed
+        if is_duplicate or (read_path(path).rest in wanted_stems and not wanted.matches(path)):
             yield path, ""
         else:
             deployed.add(applications[path])
@@ -72,16 +75,17 @@ def second_files(candidates: Candidates[Application]) -> RuleMatches[Application
 
 
 def second_releases(candidates: Candidates[ReleaseValues]) -> RuleMatches[ReleaseValues]:
-    """Yield all but the first values file of each release, with the file's stem as the name of its production.
+    """Yield all but the first values file of each Helm release, as other productions named after the file.
 
-    The first file's stem names its production too, unless it is as generic as `values-prod.yaml`.
+    For `oslo.yaml` and `bern.yaml`, this yields the second as `bern`, and records `oslo` as the environment read.
     """
     firsts: dict[object, ReleaseValues] = {}
     for file in candidates.left:
         first = firsts.setdefault(file.name, file)
         if first is file:
             continue
-        if first.subject and first.stem != file.stem:
+        has_distinctive_name = bool(first.subject)
+        if has_distinctive_name and first.stem != file.stem:
             candidates.environments[first] = first.stem
         yield file, file.stem
 
@@ -153,12 +157,16 @@ def copied_folders(candidates: Candidates[PlainFile]) -> RuleMatches[PlainFile]:
 def built_already(candidates: Candidates[PlainFile]) -> RuleMatches[PlainFile]:
     """Yield the plain files whose workloads are all deployed by overlays, applications or releases."""
     deployed = _DeployedWorkloads()
-    deployed.add(workload for root in candidates.left[0].built for workload in root.workloads)
+    built_roots = candidates.left[0].built  # the same for every file
+    deployed.add(workload for root in built_roots for workload in root.workloads)
     return ((file, "") for file in candidates.left if deployed.share_of(file.workloads) == 1)
 
 
 def repeated_roots(candidates: Candidates[BuiltRoot]) -> RuleMatches[BuiltRoot]:
-    """Yield the roots that mostly repeat the workloads of earlier roots. Each is another cluster."""
+    """Yield the overlays and other roots that mostly repeat the workloads of earlier ones, and so are other clusters.
+
+    For each, the inventory records which earlier roots it repeats.
+    """
     layout = candidates.layout
     deployed = _DeployedWorkloads()
     first_roots: dict[tuple[str, str], str] = {}

@@ -64,8 +64,11 @@ def stage_namespaces(candidates: Candidates[PlainFile]) -> RuleMatches[PlainFile
         if plain_file.namespaces and all(map(stage_in, plain_file.namespaces)) and not wanted.matches(plain_file.path)
     ]
     folders = {posixpath.dirname(file.path) for file in staged}
-    has_others = files[0].built or any(posixpath.dirname(file.path) not in folders for file in files)
-    return ((file, min(file.namespaces)) for file in staged if has_others and wanted.kind == PRODUCTION)
+    has_overlays_or_releases = bool(files[0].built)  # the same for every file
+    deploys_more = has_overlays_or_releases or any(posixpath.dirname(file.path) not in folders for file in files)
+    if not deploys_more or wanted.kind != PRODUCTION:
+        return ()
+    return ((file, min(file.namespaces)) for file in staged)
 
 
 def is_left_over(layout: Layout, chart: LoneChart) -> bool:
@@ -73,9 +76,11 @@ def is_left_over(layout: Layout, chart: LoneChart) -> bool:
     pipelines = layout.pipelines
     if pipelines.name_chart(chart.path) or any(map(layout.wanted.matches, chart.values)):
         return False
-    return chart.are_others_installed or (
-        any(map(pipelines.name_chart, chart.charts)) and pipelines.install_only_by_name()
-    )
+    if chart.are_others_installed:
+        return True
+    # A script that takes the chart from a variable could install this one too.
+    scripts_name_other_charts = any(map(pipelines.name_chart, chart.charts))
+    return scripts_name_other_charts and pipelines.install_only_by_name()
 
 
 def values_of_others(layout: Layout, chart: BareChart) -> str | None:
@@ -84,11 +89,13 @@ def values_of_others(layout: Layout, chart: BareChart) -> str | None:
     The defaults are doubtful if all the chart's values files have custom names, or if other charts have production
     values. Otherwise, as next to `values-staging.yaml`, they may well be production's.
     """
-    is_for_sites = all(name.startswith("values") and read_path(name).label is None for name in chart.own_values)
+    all_have_custom_names = all(
+        name.startswith("values") and read_path(name).label is None for name in chart.own_values
+    )
     others_have_production_values = any(
         name.startswith("values") and layout.wanted.matches(name) for name in chart.other_files
     )
-    is_doubted = chart.own_values and (is_for_sites or others_have_production_values)
+    is_doubted = chart.own_values and (all_have_custom_names or others_have_production_values)
     return f"{chart.own_values[0]}, but none for '{layout.wanted.name}'" if is_doubted else None
 
 
@@ -100,8 +107,16 @@ def deprecation_notice(layout: Layout, path: str) -> str | None:
         if "modules" in folder.split("/"):
             continue
         for readme in layout.readmes_in(folder):
-            if file := layout.file(readme):
-                lines = [line for line in file.text[:2_000].splitlines() if line.strip("> ")][:_OPENING_LINES]
-                if match := next(filter(None, map(_SAYS_GONE.search, lines)), None):
-                    return f"{layout.shown(readme)} says it is {''.join(match.groups('')).lower()}"
+            file = layout.file(readme)
+            if file and (word := _deprecation_word(file.text)):
+                return f"{layout.shown(readme)} says it is {word}"
+    return None
+
+
+def _deprecation_word(readme: str) -> str | None:
+    """Return the word, such as `deprecated`, by which a README's opening lines retire its folder, or None."""
+    lines = [line for line in readme[:2_000].splitlines() if line.strip("> ")]
+    for line in lines[:_OPENING_LINES]:
+        if match := _SAYS_GONE.search(line):
+            return "".join(match.groups("")).lower()  # only one of the groups matches
     return None

@@ -15,47 +15,52 @@ PRODUCTION = "production"
 _SPELLINGS = words_by_kind("environment")
 """Environments, the nearest to production first, each with its spellings."""
 _KINDS = {word: kind for kind, spellings in _SPELLINGS.items() for word in spellings}
-_CERTAIN = word_set("certain environment")
+_UNAMBIGUOUS_WORDS = word_set("certain environment")
 _ALSO_COMPONENTS = word_set("environment or component")
 _HOLDERS = word_set("folder of environments")
 _SHARED = word_set("shared folder")
-_PLACE = re.compile(
+_REGION_OR_NUMBER = re.compile(
     rf"\d+|[a-d]|{'|'.join(word_list('place'))}|"
     r"(?:us|eu|uk)?(?:north|south|east|west|central){1,2}(?:us|europe)?\d*|(?:us|eu|ap)[ewnsc]{1,2}\d"
 )
 _NEUTRAL = word_set("no component")
 _STANDBY = word_set("standby")
-_STAGES = word_set("stage")
-_NO_STAGES = _ALSO_COMPONENTS | word_set("no stage")
+_OTHER_STAGE_WORDS = word_set("stage")
+_AMBIGUOUS_STAGES = _ALSO_COMPONENTS | word_set("no stage")
 _VARIABLE_WORDS = word_set("variable of an environment")
-_AROUND_VARIABLE = word_set("around a variable of an environment")
+_VARIABLE_FILLER_WORDS = word_set("around a variable of an environment")
 _INNER_STAGES = word_set("inner stage")
-_MAIN = word_set("main stage").union(_SPELLINGS[PRODUCTION])
+_PRODUCTION_SUFFIXES = word_set("main stage").union(_SPELLINGS[PRODUCTION])
 _BEFORE_PRODUCTION = re.compile(r"(?<![a-z])pre[-_](?=prod|prd|live)")
 _NEGATED = re.compile(r"(?<![a-z])(?:non|not|except|without|excluding)[-_.]?(?=(?:prod|production|prd|live)(?![a-z]))")
 _BRANCH_PHRASES = "|".join(word_list("feature branch")).replace(" ", "[-_]?")
 _STACK_WORDS = "|".join(word_list("word for a stack"))
 _FEATURE_BRANCH = re.compile(rf"(?:(?<![a-z])|(?=feature))(?:{_BRANCH_PHRASES})(?=(?:[-_.]?(?:{_STACK_WORDS}))*$)")
 """Matches in `apifeaturebranch` and `pr-env-stack`, but not in `feature-branch-manager` or `gdpr-env`."""
-_ENDING = re.compile(r"(?:\.(?:ya?ml|json|tfvars|tf|hcl|toml|gotmpl|j2|erb|tpl|tmpl|auto))+$")
-_GLUED = word_list("glued environment")
-_HUMP = re.compile(r"(?<=[a-z0-9])(?=[A-Z])")
+_FILE_EXTENSION = re.compile(r"(?:\.(?:ya?ml|json|tfvars|tf|hcl|toml|gotmpl|j2|erb|tpl|tmpl|auto))+$")
+_ENVIRONMENT_SUFFIXES = word_list("glued environment")
+_CAMEL_CASE_BOUNDARY = re.compile(r"(?<=[a-z0-9])(?=[A-Z])")
 
 
 @cache
 def words_of(name: str) -> tuple[str, ...]:
     """Split a file or folder name into lower-case words, without file endings such as `.yaml`."""
     if "Stack" in name or name.startswith("assembly-") or name.endswith(".template.json"):
-        name = _HUMP.sub("-", name)  # the CDK names its files after classes: `ShopDevStack`
+        name = _CAMEL_CASE_BOUNDARY.sub("-", name)  # the CDK names its files after classes: `ShopDevStack`
     # Join phrases such as `non-prod` and `pre-prod` into one word, so that they don't count as production.
-    stem = _FEATURE_BRANCH.sub("-featurebranch-", _ENDING.sub("", name.lower()))
-    words = words_of_name(_NEGATED.sub("non", _BEFORE_PRODUCTION.sub("pre", stem)), digits="attach")
+    stem = _FILE_EXTENSION.sub("", name.lower())
+    stem = _FEATURE_BRANCH.sub("-featurebranch-", stem)
+    stem = _BEFORE_PRODUCTION.sub("pre", stem)
+    stem = _NEGATED.sub("non", stem)
+    words = words_of_name(stem, digits="attach")
     return tuple(part for word in words for part in _split_glued_environment(word))
 
 
 def _split_glued_environment(word: str) -> tuple[str, ...]:
     """Split an environment off the end of a word: `euprod` becomes `eu` and `prod`."""
-    ending = next((ending for ending in _GLUED if word.endswith(ending) and len(word) > len(ending) + 1), None)
+    ending = next(
+        (ending for ending in _ENVIRONMENT_SUFFIXES if word.endswith(ending) and len(word) > len(ending) + 1), None
+    )
     return (word,) if ending is None or word in _KINDS else (word.removesuffix(ending), ending)
 
 
@@ -66,7 +71,7 @@ def kind_of(word: str) -> str | None:
 
 def is_place(word: str) -> bool:
     """Return whether a word is a number, or part of the name of a region or cluster."""
-    return _PLACE.fullmatch(word) is not None
+    return _REGION_OR_NUMBER.fullmatch(word) is not None
 
 
 def is_standby(words: Sequence[str]) -> bool:
@@ -75,9 +80,10 @@ def is_standby(words: Sequence[str]) -> bool:
 
 def stage_in(name: str) -> str | None:
     """Return the stage that a name ends with, such as `dev` for `kafka-dev`, or None. `dev-portal` is a product."""
-    word = "".join(words_of_name(name, digits="attach", camel_case=False)[-1:])
-    is_stage = kind_of(word) not in (None, PRODUCTION) and word not in _NO_STAGES
-    return word if is_stage or word in _STAGES else None
+    words = words_of_name(name, digits="attach", camel_case=False)
+    word = words[-1] if words else ""
+    is_stage = kind_of(word) not in (None, PRODUCTION) and word not in _AMBIGUOUS_STAGES
+    return word if is_stage or word in _OTHER_STAGE_WORDS else None
 
 
 def stage_of_file(name: str) -> str | None:
@@ -88,7 +94,7 @@ def stage_of_file(name: str) -> str | None:
 
 def names_environment(variable: str) -> bool:
     """Return whether a variable or tag selects the environment: `env`, `TF_VAR_stage`, `example.org/env`."""
-    words = set(words_of(variable.rpartition("/")[2])) - _AROUND_VARIABLE
+    words = set(words_of(variable.rpartition("/")[2])) - _VARIABLE_FILLER_WORDS
     return len(words) == 1 and words <= _VARIABLE_WORDS
 
 
@@ -103,7 +109,7 @@ def stage_beside(name: str, neighbours: Iterable[str]) -> str | None:
         return None
     if not stage_in(name) and last not in _INNER_STAGES:
         return None
-    production_names = [[*stem, word] for word in _MAIN]
+    production_names = [[*stem, word] for word in _PRODUCTION_SUFFIXES]
     if last not in _INNER_STAGES:  # `game-internal` isn't taken for a stage of a plain `game`
         production_names.append(stem)
     for neighbour in neighbours:
@@ -161,17 +167,17 @@ def read_path(path: str) -> LabelledPath:
     segments = path.split("/")
     for index, segment in enumerate(segments):
         words = words_of(segment)
-        is_file = _ENDING.search(segment) is not None
-        is_in_holder = bool(index) and not is_file and is_holder(segments[index - 1])
+        is_file = _FILE_EXTENSION.search(segment) is not None
+        is_in_environments_folder = bool(index) and not is_file and is_holder(segments[index - 1])
         if (label := _label_of_words(words)) is not None:
-            labels.append(replace(label, is_certain=label.is_certain or is_in_holder))
-            words = tuple(word for word in words if not kind_of(word) and not _PLACE.fullmatch(word))
-        elif labels and not is_file and words and all(map(_PLACE.fullmatch, words)):
+            labels.append(replace(label, is_certain=label.is_certain or is_in_environments_folder))
+            words = tuple(word for word in words if not kind_of(word) and not _REGION_OR_NUMBER.fullmatch(word))
+        elif labels and not is_file and words and all(map(_REGION_OR_NUMBER.fullmatch, words)):
             # A folder named after a region extends the label above it, as in `prod/eu-west-1`.
             last = labels.pop()
             labels.append(EnvironmentLabel(last.kind, f"{last.name}/{segment}", last.is_certain))
             words = ()
-        elif is_in_holder and not is_shared(segment):
+        elif is_in_environments_folder and not is_shared(segment):
             # Inside a folder such as `clusters`, any name may be an environment.
             labels.append(EnvironmentLabel(segment.lower(), segment, is_certain=False))
             words = ()
@@ -235,23 +241,27 @@ def _label_of_words(words: Sequence[str]) -> EnvironmentLabel | None:
     environment_words = [word for word in words if kind_of(word)]
     if not environment_words:
         return None
-    word = next(
-        (word for word in reversed(environment_words) if word.rstrip("0123456789") in _CERTAIN), environment_words[-1]
-    )
-    label_words = [other_word for other_word in words if other_word == word or _PLACE.fullmatch(other_word)]
-    is_alone = (
-        all(other_word in label_words or other_word in _NEUTRAL for other_word in words)
-        and word not in _ALSO_COMPONENTS
-    )
-    without_stack = [other_word for other_word in words if other_word != "stack"]
-    is_cdk_stack = without_stack[-2:] == [word, "template"] and word in _GLUED  # `ShopDevStack.template.json`
-    is_unambiguous_word = word in _CERTAIN and (word != "qa" or word == words[-1])
-    is_certain = is_alone or is_cdk_stack or is_unambiguous_word
-    return EnvironmentLabel(kind_of(word) or word, "-".join(label_words), is_certain)
+    unambiguous = [word for word in environment_words if word.rstrip("0123456789") in _UNAMBIGUOUS_WORDS]
+    environment = (unambiguous or environment_words)[-1]
+    label_words = [word for word in words if word == environment or _REGION_OR_NUMBER.fullmatch(word)]
+
+    has_no_other_subject = all(word in label_words or word in _NEUTRAL for word in words)
+    is_alone = has_no_other_subject and environment not in _ALSO_COMPONENTS
+    # The CDK writes names such as `ShopDevStack.template.json`.
+    without_stack = [word for word in words if word != "stack"]
+    is_cdk_stack = without_stack[-2:] == [environment, "template"] and environment in _ENVIRONMENT_SUFFIXES
+    # `qa` only counts as the last word: `shop-qa`, but not `qa-bot`.
+    is_unambiguous = environment in _UNAMBIGUOUS_WORDS and (environment != "qa" or environment == words[-1])
+
+    is_certain = is_alone or is_cdk_stack or is_unambiguous
+    return EnvironmentLabel(kind_of(environment) or environment, "-".join(label_words), is_certain)
 
 
 def _deciding_label(labels: Sequence[EnvironmentLabel]) -> EnvironmentLabel | None:
-    """Return the innermost certain label, or else the innermost usual or any label: `live/staging` is staging."""
+    """Return the label that decides a path's environment: `staging` for `live/staging`.
+
+    Unambiguous labels come first, then those of standard environments, then any. Among equals, the innermost wins.
+    """
     certain = [label for label in labels if label.is_certain]
     usual = [label for label in labels if label.is_usual]
     return next(reversed(certain or usual or labels), None)
@@ -262,11 +272,11 @@ class WantedEnvironment:
 
     def __init__(self, name: str | None = None, is_stated: Callable[[str], bool] | None = None) -> None:
         """Choose an environment. `is_stated` says whether the configuration assigns a path to it."""
-        self._is_stated = is_stated or (lambda path: False)
+        self._is_configured_path = is_stated or (lambda path: False)
         self.name = name or PRODUCTION
         self._words = words_of(self.name)
         self.kind = next((kind for word in self._words if (kind := kind_of(word))), self.name.lower())
-        self._is_exact = name is not None
+        self._is_named_by_user = name is not None
 
     @property
     def spellings(self) -> tuple[str, ...]:
@@ -277,17 +287,20 @@ class WantedEnvironment:
         """Return whether a path contains the exact words of the environment that the user named."""
         words = [word for segment in path.split("/") for word in words_of(segment)]
         size = len(self._words)
-        return self._is_exact and any(tuple(words[start : start + size]) == self._words for start in range(len(words)))
+        return self._is_named_by_user and any(
+            tuple(words[start : start + size]) == self._words for start in range(len(words))
+        )
 
     def matches(self, path: str) -> bool:
         """Return whether a path or name is for this environment."""
         label = read_path(path).label
-        if (label is not None and label.kind == self.kind) or self._is_stated(path):
+        if (label is not None and label.kind == self.kind) or self._is_configured_path(path):
             return True
-        return self.kind not in _SPELLINGS and self.is_named_by(path)
+        is_custom_environment = self.kind not in _SPELLINGS
+        return is_custom_environment and self.is_named_by(path)
 
     def rank(self, path: str) -> tuple[bool, bool, bool, bool, int, str]:
         """Return a sort key that puts the likeliest path for this environment first."""
         words = [word for segment in path.split("/") for word in words_of(segment)]
-        is_stated = self._is_stated(path)
+        is_stated = self._is_configured_path(path)
         return not is_stated, not self.matches(path), not self.is_named_by(path), is_standby(words), len(words), path

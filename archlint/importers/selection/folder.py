@@ -30,7 +30,7 @@ from archlint.production.parts import Part, SourceError, SourceFile
 from archlint.records import dataclass, field
 
 _NEVER_ENTERED = word_set("folder of programs")
-_ENDING = re.compile(r"\*\.[\w.]+")
+_EXTENSION_GLOB = re.compile(r"\*\.[\w.]+")
 _PATH = re.compile(r"[\w.@/-]{1,300}")
 _MAX_LINKED_FOLDERS = 10_000
 """Links can double the number of folders at each level."""
@@ -53,15 +53,19 @@ def _is_link_as_text(path: str, text: str) -> bool:
     name = posixpath.basename(path)
     if len(text) > 300 or not _PATH.fullmatch(text):
         return False
-    ending = posixpath.splitext(name)[1]
-    return text.startswith("../") or (text.endswith(ending) if ending else text.startswith(f"{name}."))
+    if text.startswith("../"):
+        return True
+    _, extension = posixpath.splitext(name)
+    if extension:
+        return text.endswith(extension)
+    return text.startswith(f"{name}.")  # as in `Dockerfile` -> `Dockerfile.prod`
 
 
 @cache
 def shell_globs_to_regex(patterns: tuple[str, ...]) -> str:
     """Combine shell patterns into one regular expression."""
-    endings = [re.escape(pattern[2:]) for pattern in patterns if _ENDING.fullmatch(pattern)]
-    expressions = [translate(pattern) for pattern in patterns if not _ENDING.fullmatch(pattern)]
+    endings = [re.escape(pattern[2:]) for pattern in patterns if _EXTENSION_GLOB.fullmatch(pattern)]
+    expressions = [translate(pattern) for pattern in patterns if not _EXTENSION_GLOB.fullmatch(pattern)]
     if endings:  # together, so that a name is scanned once
         expressions.append(rf"(?s:.*\.(?:{'|'.join(endings)}))\Z")
     return "|".join(expressions)
@@ -102,9 +106,9 @@ class Folder:
 
     @cached_property
     def _walked(self) -> tuple[str, ...]:
-        """Return all files below the folder, sorted, without recording a read.
+        """Return all files below the folder, sorted.
 
-        A cached result depends only on the files that a search has returned.
+        Only the symlinks become a dependency of the cached result here. Each search records the files that it matches.
         """
         self._search_tops[self.folder] = None
         paths = tuple(self._walk(self.folder, self._searched_in))
@@ -152,7 +156,8 @@ class Folder:
     def matching(self, expression: str) -> list[str]:
         """Return the files whose paths start with a match of this regular expression."""
         root = re.escape(self._absolute("").replace(os.sep, "/"))
-        return list(filter(re.compile(expression).match, self._record_search("paths_below", f"{root}(?:{expression})")))
+        all_paths = self._record_search("paths_below", f"{root}(?:{expression})")
+        return list(filter(re.compile(expression).match, all_paths))
 
     def _record_search(self, question: str, pattern: str) -> Sequence[str]:
         """Record a search as a dependency of the cached result, and return all files for the caller to filter."""
@@ -168,7 +173,9 @@ class Folder:
         for top in self._search_tops:
             # Behind a link, files have other paths than those that the pattern is for.
             asked = "" if question == "paths_below" and top != self.folder else pattern
-            self.tree.answer((question, self._absolute(top), "\0".join((asked, *self._skipped_folders))))
+            # A query has one text argument, so the folders to skip follow the pattern, separated by NUL.
+            argument = "\0".join((asked, *self._skipped_folders))
+            self.tree.answer((question, self._absolute(top), argument))
 
     def has_file(self, fits: Callable[[str], bool]) -> bool:
         """Return whether the path of some file below the folder passes the test `fits`."""
@@ -184,7 +191,7 @@ class Folder:
 
     def folders_in(self, folder: str) -> tuple[str, ...]:
         """Return the paths of the direct subfolders of a folder, with the links that a search enters."""
-        self._record_read("names_in", folder, folder, "(?s).*/")
+        self._record_read("names_in", folder, path=folder, pattern="(?s).*/")  # only the names of folders end in `/`
         self._record_read("links_in", folder, folder, "")
         listing = self._listing(folder)
         return *listing.folders, *filter(self._is_entered, listing.links)
@@ -209,8 +216,12 @@ class Folder:
             waiting += reversed(folders)
 
     def _record_read(self, question: str, folder: str, path: str, pattern: str) -> None:
-        """Record a question about a path as a dependency of the cached result, if `folder` exists."""
+        """Record a file system query about a path, so that the cached result is dropped if its answer changes.
+
+        `question` names the query, such as `names_in`. Nothing is recorded unless `folder` exists.
+        """
         if self.is_folder(folder):
+            # A query about the folder itself is about its contents, so a symlink to it is followed.
             place = self.links.followed(path) if path == folder else path
             self.tree.answer((question, self._absolute(place), pattern))
 
@@ -239,7 +250,7 @@ class Folder:
         return folder
 
     def _as_searched(self, path: str) -> str:
-        """Return the path with each link that a search does not enter replaced by its folder."""
+        """Return the path under which a search finds a file: symlinks that searches skip are resolved."""
         if self.links.followed(path) == path:
             return path
         searched = ""
@@ -281,7 +292,10 @@ class Folder:
             nearest_existing = posixpath.dirname(nearest_existing)
         self._record_read("names_in", nearest_existing, nearest_existing, "")
         entries = self._entries(nearest_existing)
-        return bool(entries) and (nearest_existing != path or entries.keys().isdisjoint(names))
+        if not entries:
+            return False
+        is_missing = nearest_existing != path
+        return is_missing or entries.keys().isdisjoint(names)
 
     def file(self, path: str) -> SourceFile | None:
         """Return the file at a path, or None if it is missing, outside the repository, encrypted or no text."""
@@ -355,8 +369,9 @@ class Folder:
             if real_folder != folder:
                 self._linked_folder_count += 1
             absolute = self._absolute(real_folder)
-            spelled = os.path.abspath(self._spelled(folder))
+            folder_as_typed = os.path.abspath(self._spelled(folder))
             entries = self._entries(folder)
+            # Another git worktree inside the repository would repeat all its files.
             if GIT in entries and folder not in ("", self.folder) and is_second_worktree(self._absolute(folder)):
                 self._skipped.add(folder)
                 entries = {}
@@ -364,13 +379,13 @@ class Folder:
                 path = posixpath.join(folder, name)
                 is_hidden = is_folder and name.startswith(".") and not self._with_hidden
                 is_tool_file = is_lock_or_metadata_file(name) or name in _NEVER_ENTERED
-                if is_hidden or is_tool_file or self._excludes(spelled, name, is_folder):
+                if is_hidden or is_tool_file or self._excludes(folder_as_typed, name, is_folder):
                     if is_folder:
                         self._skipped.add(path)
                 elif is_folder:
                     listing.folders.append(path)
                 elif self._may_link_to_folder(absolute, name):
-                    self._add_link(listing, path, spelled)
+                    self._add_link(listing, path, folder_as_typed)
                 else:
                     listing.files.append(path)
         return self._listings[folder]
@@ -380,14 +395,18 @@ class Folder:
         return listings.may_link_to_folder(folder, name) or listings.is_folder(os.path.join(folder, name))
 
     def _add_link(self, listing: _Listing, path: str, spelled_folder: str) -> None:
-        """Add a link to a listing: as a folder if it is followed, or else as a file."""
+        """Add a symlink to a listing. A usable link to a folder goes into `links`, and one to a file into `files`.
+
+        A link with a fault, such as a broken one, is listed as a file and recorded as not followed. Hidden and excluded
+        links are left out, unless they lead to a file.
+        """
         name = posixpath.basename(path)
         is_to_folder = self.links.is_link(path)
         fault = self._fault_of_link_to_folder(path) if is_to_folder else self.links.fault_of(path)
         is_hidden = name.startswith(".") and not self._with_hidden
         if not is_to_folder and not fault:
             listing.files.append(path)
-        elif is_hidden or self._excludes(spelled_folder, name, True):
+        elif is_hidden or self._excludes(spelled_folder, name, is_folder=True):
             return
         elif fault:
             self.unfollowed[path] = fault

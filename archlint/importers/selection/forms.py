@@ -61,15 +61,18 @@ class DeploymentForm:
         is_inside = not folder or path.startswith(f"{folder}/")
         if is_inside and self.has_name(path):
             return self._matches_patterns(path, text)
+        # Only tools such as the CDK have an `imports` pattern. Their source code and parameter files count too.
         if not self.imports or _UNIT_TEST.search(path):
             return False
         if path.endswith(word_list("ending of source code")):
-            return bool(re.search(self.imports, text)) or (is_inside and _is_beside_stacks(path, folder))
+            return bool(re.search(self.imports, text)) or (is_inside and _is_in_infrastructure_folder(path, folder))
         is_data = path.endswith((".json", ".yaml", ".yml")) and _has_word(path, "file of parameters")
         return is_data and is_inside and _has_word(path, "folder of stacks")
 
     def _matches_patterns(self, path: str, text: str) -> bool:
-        return bool(re.search(self.within, path) and re.search(self.holds, text))
+        path_pattern = self.within
+        content_pattern = self.holds
+        return bool(re.search(path_pattern, path) and re.search(content_pattern, text))
 
 
 @cache
@@ -78,7 +81,10 @@ def unread_forms() -> dict[str, DeploymentForm]:
 
 
 def forms_by_name(path: str) -> list[DeploymentForm]:
-    """Return the forms, with or without a reader, to which a file with this path from the root may belong."""
+    """Return the deployment formats to which a file may belong, going by its path from the root.
+
+    Files in folders such as `node_modules` have none. `weak` formats, whose files also serve other tools, are left out.
+    """
     if not word_set("folder of programs").isdisjoint(path.split("/")):
         return []
     forms = (*_read_forms(), *(form for form in unread_forms().values() if not form.weak))
@@ -93,10 +99,10 @@ def _read_forms() -> list[DeploymentForm]:
 def _may_be_program(form: DeploymentForm, path: str) -> bool:
     """Return whether a file may be infrastructure code of a tool such as the CDK, going by its path."""
     is_code = bool(form.imports) and path.endswith(word_list("ending of source code")) and not _UNIT_TEST.search(path)
-    return is_code and _is_beside_stacks(path, "")
+    return is_code and _is_in_infrastructure_folder(path, folder="")
 
 
-def _is_beside_stacks(path: str, folder: str) -> bool:
+def _is_in_infrastructure_folder(path: str, folder: str) -> bool:
     """Return whether a source file is in a usual folder for infrastructure code, such as `bin` or `lib`.
 
     Constants and settings there import nothing. The application's code may be in the same project folder.

@@ -51,19 +51,22 @@ class Gap:
         cls, lines: Extent, reason: str, advice: str = REVIEW_ADVICE, *, key: str, is_other_version: bool = False
     ) -> Gap:
         """Return a gap that hides no whole component. It has no `form`, so it is only reported if it is edited."""
-        return cls("", "", reason, advice, is_other_version=is_other_version, fed_by=lines, key=key)
+        return cls(
+            path="", form="", reason=reason, advice=advice, is_other_version=is_other_version, fed_by=lines, key=key
+        )
 
     def also_fed_by(self, lines: Extent) -> Gap:
-        """Return a gap for more inputs of this part. It isn't listed a second time."""
+        """Return a copy for more input lines of the same unread part. Its empty `form` keeps it out of report lists."""
         return replace(self, form="", name=self.part_name, fed_by=lines)
 
     @property
     def has_path(self) -> bool:
-        """Return whether the gap has a path of its own. Otherwise it is only lines, which `exclude` names by file."""
+        """Return whether the gap is a file or folder. One from `in_lines` doesn't, and has no format or name."""
         return bool(self.form or self.file_form or self.name)
 
     @property
     def part_name(self) -> str:
+        """Return the name by which users exclude this gap, as in `PATH#NAME`."""
         return self.name or self.subject or (self.form or self.file_form).lower() or "unread-lines"
 
     @property

@@ -32,11 +32,15 @@ def replaces_search(given: Mapping[str, Set[str]], found: Mapping[str, Set[str]]
         if _has_settings(keys if is_other_environment else keys & found_keys):
             layout.inventory.replacing_files.add(path)
             return True
+    # Without files for the wanted environment in the repository, only the given ones are left to read.
     return not wanted_paths
 
 
 def given_files_choose_production(inventory: Inventory) -> bool:
-    """Return whether the given files are for one production. Otherwise the gate still compares all of them."""
+    """Return whether the files of `--values` or `--var-file` select one production.
+
+    They do if they replace the repository's own files, or if one is clearly named for an environment.
+    """
     names = map(os.path.basename, (*inventory.choice.values, *inventory.choice.var_files))
     labels = (read_path(name).label for name in names if not is_auxiliary("file", name))
     return bool(inventory.replacing_files) or any(label is not None and label.is_certain for label in labels)

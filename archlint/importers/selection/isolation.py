@@ -41,6 +41,8 @@ class _IsolatedFiles(Files):
             self.paths[file] = str(path)
             return file
         finally:
+            # The shared cache bypasses this view's tree. Repeat the read there, so that it is recorded even if it
+            # failed.
             self.tree.answer(("content", self.tree.real(str(path)), MAX_BYTES + 1))
 
 
@@ -65,10 +67,10 @@ def in_isolation(
     Return None if it needs to search the whole repository. Its notes and gaps are passed on to `whole`. `facts` are its
     other inputs, for the cache key. `kinds` are the record classes in its result.
     """
-    memory = whole.memory
+    cache = whole.memory
     cache_key = (whole.question, folder, facts)
     kinds = (Origin, Entry, UnreadInput, UnreadPart, *kinds)
-    if memory is not None and (entry := memory.get_with_reads(cache_key, whole.tree, quotes_files=True)) is not None:
+    if cache is not None and (entry := cache.get_with_reads(cache_key, whole.tree, quotes_files=True)) is not None:
         debug("cache: hit for %s", folder or ".")
         paths, packed = entry
         result, reports = RecordPacker([whole.opened.open(Path(path)) for path in paths], kinds).unpack(packed)
@@ -81,10 +83,11 @@ def in_isolation(
         fresh = expand(repository)
     except NotIsolatedError:
         return None
-    if memory is not None and whole.tree.is_repeatable and not repository.closed:
+    has_unreadable_folders = bool(repository.closed)
+    if cache is not None and whole.tree.is_repeatable and not has_unreadable_folders:
         with suppress(LookupError, ValueError, RecursionError, OSError):  # ValueError: a number too long for JSON
             packed = RecordPacker(opened.paths, kinds).pack((fresh, repository.reports))
-            memory.put_with_reads(cache_key, repository.tree, [list(opened.paths.values()), packed], quotes_files=True)
+            cache.put_with_reads(cache_key, repository.tree, [list(opened.paths.values()), packed], quotes_files=True)
     whole.add_reports(repository.reports)
     whole.closed += repository.closed
     return fresh

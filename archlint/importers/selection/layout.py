@@ -78,8 +78,10 @@ class Layout(Folder):
 
         A user who names or configures `staging/` wants it read.
         """
-        statement = self.statement(path)
-        return max(self.folder, statement.place, key=len) if statement and statement.role == "deploys" else self.folder
+        configured = self.statement(path)
+        if configured and configured.role == "deploys":
+            return max(self.folder, configured.place, key=len)  # the deeper of the two
+        return self.folder
 
     def name_of(self, path: str) -> str:
         """Return a path relative to its searched or configured folder. Name-based rules only see this part."""
@@ -112,6 +114,7 @@ class Layout(Folder):
 
     @cached_property
     def _deploys_more_than_mocks(self) -> bool:
+        """Return whether the folder has a deployment file that is not named as a mock, a test or an example."""
         for path in self.named(*(f"*{ending}" for ending in word_list("ending of a deployment file"))):
             name = self.name_of(path)
             if purpose_of(name) or is_named_as_mock(name):
@@ -155,13 +158,13 @@ class Layout(Folder):
                 yield configured.pattern
 
     def _matches_file(self, configured: StatedRole, path: str) -> bool:
-        return any(self._matches(configured, path, False))
+        return any(self._matches(configured, path, is_folder=False))
 
     def _role_applies(self, configured: StatedRole) -> bool:
         """Return whether a configured role applies. A folder that the user names is read despite its role."""
-        return configured.role == "deploys" or not any(self._matches(configured, self.folder, True))
+        return configured.role == "deploys" or not any(self._matches(configured, self.folder, is_folder=True))
 
-    def _is_for_environment(self, statement: RoleMatch) -> bool:
+    def _is_for_environment(self, configured: RoleMatch) -> bool:
         """Return whether a configured role still applies under `--env`.
 
         `--env qa` reads `qa/` although its role is another environment, and skips `blue-prod/` although it deploys.
@@ -170,15 +173,15 @@ class Layout(Folder):
         wanted = WantedEnvironment(self.inventory.choice.environment)
         if choice.environment == choice.configured_environment:
             return True
-        is_named = wanted.is_named_by(statement.place) or (
-            wanted.kind != PRODUCTION and wanted.matches(statement.place)
+        names_wanted_environment = wanted.is_named_by(configured.place) or (
+            wanted.kind != PRODUCTION and wanted.matches(configured.place)
         )
-        if statement.role == "deploys":
-            return is_named or read_path(statement.place).label is None
-        return not (is_named and statement.role == "other-environment")
+        if configured.role == "deploys":
+            return names_wanted_environment or read_path(configured.place).label is None
+        return not (names_wanted_environment and configured.role == "other-environment")
 
     def _matches(self, configured: StatedRole, path: str, is_folder: bool) -> Iterator[RoleMatch]:
-        """Yield a statement for the path, and for each folder above it, that a configured pattern matches."""
+        """Yield a match for the path, and for each folder above it, that fits the pattern of a configured role."""
         while path:
             if configured.rules.verdict(os.path.join(self.root, *path.split("/")), is_folder):
                 yield RoleMatch(configured.role, path)

@@ -64,13 +64,17 @@ class FolderLinks:
 
     def is_link(self, path: str) -> bool:
         """Return whether the path is a link to a folder of the repository."""
-        return self.followed(path) != self.place_of(path)
+        fully_resolved = self.followed(path)
+        only_parents_resolved = self.place_of(path)
+        return fully_resolved != only_parents_resolved
 
     def on_the_way(self, path: str) -> list[str]:
         """Return the links to folders that lead to a file."""
         if self.place_of(path) == path:
             return []
-        return list(filter(self.is_link, accumulate(path.split("/")[:-1], posixpath.join)))
+        *folder_names, _ = path.split("/")
+        parents = accumulate(folder_names, posixpath.join)  # `a`, `a/b`, ...
+        return list(filter(self.is_link, parents))
 
     def fault_of(self, path: str) -> str | None:
         """Return why a link leads to nothing in the repository. Return None if it does, or if the path is no link."""
@@ -80,8 +84,9 @@ class FolderLinks:
         """Return whether a walk that enters this link would come to it again."""
         target = self.followed(link)
         steps = link.split("/")
-        above = (self.followed("/".join(steps[:length])) for length in range(len(steps)))
-        return not target or any(f"{folder}/".startswith(f"{target}/") for folder in above)
+        real_parents = (self.followed("/".join(steps[:length])) for length in range(len(steps)))
+        points_at_root = not target
+        return points_at_root or any(f"{folder}/".startswith(f"{target}/") for folder in real_parents)
 
     def gives_other_role(self, link: str) -> bool:
         """Return whether a symlink named for one environment points at another, or at an example or test folder.
@@ -112,6 +117,7 @@ class FolderLinks:
         path = self._absolute(place)
         if self._tree.is_link(path):
             return relative_path(self._tree.real(path), self._root)
+        # Without `core.symlinks`, git checks out a link as a text file that contains its target.
         if name.endswith(word_list("ending of a deployment file")) or not self._tree.is_file(path):
             return None
         # Asked first, so that a cached result does not depend on the content of a file that is no link.

@@ -29,18 +29,21 @@ def beside_production(candidates: Candidates[Member]) -> Iterator[tuple[Member, 
     """
     wanted = candidates.layout.wanted
     labels = dict[Member, EnvironmentLabel]()
-    running: dict[str, EnvironmentLabel] = {}
+    running_environments: dict[str, EnvironmentLabel] = {}
     for siblings in _siblings(candidates.left):
-        module_label = next((labels[member] for member in siblings[0].line[1:] if member in labels), None)
-        is_in_other_environment = module_label is not None and module_label.kind != wanted.kind
+        _, *enclosing_modules = siblings[0].line
+        module_label = next((labels[module] for module in enclosing_modules if module in labels), None)
+        is_module_excluded = module_label is not None and module_label.kind != wanted.kind
         for member, label in zip(siblings, _labels(siblings, wanted), strict=True):
-            if label and not is_in_other_environment and not candidates.layout.is_stated(member.path):
+            if label and not is_module_excluded and not candidates.layout.is_stated(member.path):
                 labels[member] = label
-            if member.runs and (label := labels.get(member, module_label)):
-                running[label.kind] = label
-    if wanted.kind in running:
-        candidates.layout.inventory.taken[running[wanted.kind].name] = None
-    if not running.keys().isdisjoint((PRODUCTION, wanted.kind)):
+            effective_label = labels.get(member, module_label)
+            if member.runs and effective_label:
+                running_environments[effective_label.kind] = effective_label
+    if wanted.kind in running_environments:
+        environments_read = candidates.layout.inventory.taken
+        environments_read[running_environments[wanted.kind].name] = None
+    if not running_environments.keys().isdisjoint((PRODUCTION, wanted.kind)):
         yield from ((member, label.name) for member, label in labels.items() if label.kind != wanted.kind)
 
 
@@ -51,6 +54,7 @@ def own_environments(candidates: Candidates[Member]) -> Iterator[tuple[Member, s
     """
     layout = candidates.layout
     excluded = set(candidates.set_aside)
+    # A member's `line` is itself and the modules around it. A module runs if anything in it does.
     running = {other_member for member in candidates.left if member.runs for other_member in member.line}
     for siblings in _siblings([*candidates.left, *candidates.set_aside]):
         labels = {
@@ -59,26 +63,30 @@ def own_environments(candidates: Candidates[Member]) -> Iterator[tuple[Member, s
             if other_member in running
         }
         # The names that other members may extend. A bare environment name, such as `dev`, is too general.
-        leaders = {words_of(member.name) for member in siblings if labels.get(member) or member in excluded}
-        leaders = {words for words in leaders if read_path("-".join(words)).rest}
+        name_prefixes = {words_of(member.name) for member in siblings if labels.get(member) or member in excluded}
+        name_prefixes = {words for words in name_prefixes if read_path("-".join(words)).rest}
         for member in siblings:
             if not excluded.isdisjoint(member.line):
                 continue
-            words = words_of(member.name)
-            name_label = read_path(member.name).label
-            is_named_after_leader = name_label and any(words[:length] in leaders for length in range(2, len(words) + 1))
-            label = labels.get(member)
-            if label is None and is_named_after_leader:
-                label = name_label
+            label = labels.get(member) or _label_if_name_extends(member, name_prefixes)
             if label is None:
                 continue
-            folder_label = read_path(layout.top_of(member.path)).label
+            searched_folder_label = read_path(layout.top_of(member.path)).label
             if label.kind == layout.wanted.kind:
                 if label.kind != PRODUCTION:
                     candidates.environments[member] = label.name
-            elif folder_label is None or folder_label.kind != label.kind:
+            elif searched_folder_label is None or searched_folder_label.kind != label.kind:
                 excluded.add(member)
                 yield member, label.name
+
+
+def _label_if_name_extends(member: Member, prefixes: set[tuple[str, ...]]) -> EnvironmentLabel | None:
+    """Return the environment in a member's name if its first two or more words are one of the prefixes, or None."""
+    words = words_of(member.name)
+    label = read_path(member.name).label
+    if label and any(words[:length] in prefixes for length in range(2, len(words) + 1)):
+        return label
+    return None
 
 
 def _siblings(members: Iterable[Member]) -> Iterable[list[Member]]:
@@ -98,22 +106,33 @@ def _label_by_two_signs(
     """
     file = posixpath.basename(member.path)
     name_label = read_path(member.name).label or read_path(member.key).label
-    is_stage = stage_of_file(file) and not read_path(file).rest
-    explicit = [
-        label
-        for label in (name_label, _label_from_file_name(file), read_path(file).label if is_stage else None)
-        if label
-    ]
+    is_stage_file = stage_of_file(file) and not read_path(file).rest  # such as `staging.tf`
+    stage_file_label = read_path(file).label if is_stage_file else None
+    environment_file_label = _label_from_file_name(file)  # such as `environment-dev.tf`
+    explicit = [label for label in (name_label, environment_file_label, stage_file_label) if label]
     if not explicit:
         return None
-    declared = (read_path(text).label for key, text in (*member.inputs, *member.tags()) if names_environment(key))
-    declared_kinds = {label.kind for label in declared if label}
-    # A file name such as `environment-dev.tf` counts twice, so it is enough by itself.
-    signs = Counter([*declared_kinds, *(label.kind for label in (*explicit, _label_from_file_name(file)) if label)])
-    if name_label and stage_beside(member.name, (sibling.name for sibling in siblings if sibling.sort == member.sort)):
+
+    declared_kinds = _environments_in_inputs_and_tags(member)
+    signs = Counter(label.kind for label in explicit)
+    signs.update(declared_kinds)
+    if environment_file_label:  # it counts twice, so it is enough by itself
+        signs[environment_file_label.kind] += 1
+    names_of_same_type = (sibling.name for sibling in siblings if sibling.sort == member.sort)
+    if name_label and stage_beside(member.name, names_of_same_type):  # `web-dev` next to `web`
         signs[name_label.kind] += 1
-    fitting = (label for label in explicit if wanted.kind not in declared_kinds or label.kind == wanted.kind)
-    return next((label for label in fitting if signs[label.kind] > 1), None)
+
+    for label in explicit:
+        is_contradicted = wanted.kind in declared_kinds and label.kind != wanted.kind
+        if signs[label.kind] >= 2 and not is_contradicted:
+            return label
+    return None
+
+
+def _environments_in_inputs_and_tags(member: Member) -> set[str]:
+    """Return the environments that a resource's inputs and tags name, as in `env = "dev"`."""
+    labels = (read_path(text).label for key, text in (*member.inputs, *member.tags()) if names_environment(key))
+    return {label.kind for label in labels if label}
 
 
 def _labels(members: Sequence[Member], wanted: WantedEnvironment) -> list[EnvironmentLabel | None]:
@@ -122,17 +141,21 @@ def _labels(members: Sequence[Member], wanted: WantedEnvironment) -> list[Enviro
     Tags alone are no sign, because they are often copied from an example.
     """
     files = [posixpath.basename(member.path) for member in members]
-    by_file = _labels_from_twins(
-        members, lambda member: posixpath.basename(member.path), lambda member: member.sort, wanted
+    file_twins = _labels_from_twins(
+        members,
+        name_of=lambda member: posixpath.basename(member.path),
+        sort_of=lambda member: member.sort,
+        wanted=wanted,
     )
-    file_labels = {file: label for file, label in zip(files, by_file, strict=True) if label}
-    signs = (
-        [_label_from_inputs(member, wanted) for member in members],
-        _labels_from_twins(members, lambda member: member.key, lambda member: (member.sort, member.name), wanted),
-        _labels_from_twins(members, lambda member: member.name, lambda member: member.sort, wanted),
-        [file_labels.get(file) or _label_from_file_name(file) for file in files],
-    )
-    return [next(filter(None, labels), None) for labels in zip(*signs, strict=True)]
+    # A label that one member gets from its file applies to all members of that file.
+    file_labels = {file: label for file, label in zip(files, file_twins, strict=True) if label}
+
+    by_inputs = [_label_from_inputs(member, wanted) for member in members]
+    by_key = _labels_from_twins(members, lambda member: member.key, lambda member: (member.sort, member.name), wanted)
+    by_name = _labels_from_twins(members, lambda member: member.name, lambda member: member.sort, wanted)
+    by_file = [file_labels.get(file) or _label_from_file_name(file) for file in files]
+    signs = zip(by_inputs, by_key, by_name, by_file, strict=True)
+    return [of_inputs or of_key or of_name or of_file for of_inputs, of_key, of_name, of_file in signs]
 
 
 def _label_from_inputs(member: Member, wanted: WantedEnvironment) -> EnvironmentLabel | None:
@@ -140,13 +163,19 @@ def _label_from_inputs(member: Member, wanted: WantedEnvironment) -> Environment
     for name, text in member.inputs:
         reading = read_path(text)
         label = reading.label
-        if label is None and wanted.matches(text):
-            label = EnvironmentLabel(wanted.kind, wanted.name, is_certain=True)
-        elif label is None or not label.is_usual or (reading.rest and not label.is_certain):
-            continue
+        if label is None:
+            if not wanted.matches(text):
+                continue
+            label = EnvironmentLabel(wanted.kind, wanted.name, is_certain=True)  # a custom name from `--env`
+        else:
+            may_name_a_component = bool(reading.rest) and not label.is_certain  # such as `dev-portal`
+            if not label.is_usual or may_name_a_component:
+                continue
         name_label = read_path(f"{member.name}-{member.key}").label
-        # A `stage` or `workspace` may be that of a gateway or a tool, so the name must repeat it.
-        if any(map(is_holder, words_of(name))) or (name_label is not None and name_label.kind == label.kind):
+        is_clearly_environment_input = any(map(is_holder, words_of(name)))
+        # A `stage` or `workspace` may be that of a gateway or a tool, so the member's name must repeat its value.
+        is_repeated_in_name = name_label is not None and name_label.kind == label.kind
+        if is_clearly_environment_input or is_repeated_in_name:
             return label
     return None
 
@@ -157,16 +186,20 @@ def _labels_from_twins(
     sort_of: Callable[[Member], Hashable],
     wanted: WantedEnvironment,
 ) -> list[EnvironmentLabel | None]:
-    """Return each member's environment if it has a twin, as `staging_files` next to `prod_files` of the same sort."""
-    readings = [read_path(name_of(member)) for member in members]
-    labelled = {index: (reading.label, reading.rest) for index, reading in enumerate(readings) if reading.label}
-    kinds: dict[Hashable, set[str]] = {}
-    for index, (label, rest) in labelled.items():
-        kinds.setdefault((sort_of(members[index]), rest), set()).add(label.kind)
+    """Return for each member the environment in its name if it has a twin, or else None.
+
+    Twins have the same type (`sort_of`), and names that differ only in the environment, like `staging_files` and
+    `prod_files`. One of them must be for production or the wanted environment.
+    """
+    parsed_names = [read_path(name_of(member)) for member in members]
+    labelled = {index: (parsed.label, parsed.rest) for index, parsed in enumerate(parsed_names) if parsed.label}
+    environments_by_group: dict[Hashable, set[str]] = {}
+    for index, (label, other_words) in labelled.items():
+        environments_by_group.setdefault((sort_of(members[index]), other_words), set()).add(label.kind)
     labels: list[EnvironmentLabel | None] = [None] * len(members)
-    for index, (label, rest) in labelled.items():
-        twins = kinds[sort_of(members[index]), rest]
-        if len(twins) > 1 and not twins.isdisjoint((PRODUCTION, wanted.kind)):
+    for index, (label, other_words) in labelled.items():
+        environments = environments_by_group[sort_of(members[index]), other_words]
+        if len(environments) > 1 and not environments.isdisjoint((PRODUCTION, wanted.kind)):
             labels[index] = label
     return labels
 

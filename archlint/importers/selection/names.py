@@ -32,7 +32,8 @@ def is_cdk_bootstrap(layout: Layout, template: Template) -> bool:
 
 def runs_nothing(words: Collection[str]) -> bool:
     """Return whether the words of a module's name show that it is for permissions, alarms, networks or names."""
-    return not _AUXILIARY.isdisjoint(words) and (_AUXILIARY | word_set("neutral in a module")).issuperset(words)
+    has_auxiliary_word = not _AUXILIARY.isdisjoint(words)
+    return has_auxiliary_word and set(words) - _AUXILIARY <= word_set("neutral in a module")
 
 
 def unnamed_production(candidates: Candidates[Root]) -> RuleMatches[Root]:
@@ -42,7 +43,11 @@ def unnamed_production(candidates: Candidates[Root]) -> RuleMatches[Root]:
         read_path(root.path).rest for root in candidates.left if wanted.kind != PRODUCTION and wanted.matches(root.path)
     }
     for root in candidates.left:
-        if root.leads_on and read_path(root.path).label is None and read_path(root.path).rest in wanted_stems:
+        holds_applications = root.leads_on  # of Argo CD or Flux
+        if not holds_applications:
+            continue
+        parsed = read_path(root.path)
+        if parsed.label is None and parsed.rest in wanted_stems:
             yield root, PRODUCTION
 
 
@@ -69,12 +74,14 @@ def other_cluster(layout: Layout, path: str) -> str | None:
     steps = path.split("/")
     if label is None or label.is_usual or layout.is_wanted(path) or layout.is_of_chosen_production(path):
         return None
+    # In `clusters/oslo/web`, the cluster is the step after the innermost folder such as `clusters` or `envs`.
     cluster_step = next((index for index in range(len(steps) - 1, 0, -1) if is_holder(steps[index - 1])), 0)
-    holder = "/".join(steps[:cluster_step])
-    if holder not in layout.likeliest:
-        layout.likeliest[holder] = _likeliest_in(layout, holder)
+    parent = "/".join(steps[:cluster_step])
+    if parent not in layout.likeliest:
+        layout.likeliest[parent] = _likeliest_in(layout, parent)
     cluster_folder = "/".join(steps[: cluster_step + 1])
-    return None if layout.likeliest[holder] in (None, cluster_folder) else label.name
+    folder_to_read = layout.likeliest[parent]
+    return None if folder_to_read in (None, cluster_folder) else label.name
 
 
 def _likeliest_in(layout: Layout, holder: str) -> str | None:
@@ -141,29 +148,35 @@ def _other_twins(paths: Sequence[str], candidates: Candidates[str]) -> RuleMatch
         if label is None:
             if wanted.is_named_by(layout.name_of(path)):
                 candidates.environments[path] = wanted.name
-        elif label.is_usual and not (label.is_certain or has_twins or wanted.is_named_by(path)):
-            continue  # `dev-portal` is a component
-        elif not label.is_usual or (best_label is not None and label.name == best_label.name):
+            continue
+        is_custom_name = not label.is_usual  # such as a cluster's; another rule chooses among those
+        names_an_environment = is_custom_name or label.is_certain or has_twins or wanted.is_named_by(path)
+        if not names_an_environment:
+            continue  # a lone `dev-portal` is a component
+        is_best_environment = best_label is not None and label.name == best_label.name
+        if is_custom_name or is_best_environment:
             candidates.environments[path] = label.name
-        # A second path of the wanted environment stays if it deploys mostly different resources.
-        elif not (layout.is_wanted(path) and candidates.evidence.differ(best, path)):
+            continue
+        adds_wanted_resources = layout.is_wanted(path) and candidates.evidence.differ(best, path)
+        if not adds_wanted_resources:
             yield path, label.name
 
 
 def rest_of_clusters(candidates: Candidates[str]) -> RuleMatches[str]:
-    """Yield the remaining paths of a second cluster, if at least half its paths were already set aside as twins.
+    """Yield the remaining paths of a second cluster, if at least half its paths were skipped as another environment.
 
     Otherwise the workloads that only run there would be drafted as part of the first cluster.
     """
     if candidates.evidence.contents is not None:  # the candidates are root modules
         return
-    clusters: dict[str, list[str]] = {}
-    twins = [path for path, verdict in candidates.set_aside.items() if verdict.role == "other-environment"]
-    for path in (*candidates.left, *twins):
+    paths_by_cluster: dict[str, list[str]] = {}
+    already_skipped = [path for path, verdict in candidates.set_aside.items() if verdict.role == "other-environment"]
+    for path in (*candidates.left, *already_skipped):
         label = read_path(candidates.layout.name_of(path)).label
+        # A cluster's name is more than a plain environment word: `prod-us`, but not `prod`.
         if label is not None and label.is_certain and not kind_of(label.name):
-            clusters.setdefault(label.name, []).append(path)
-    for name, cluster_paths in clusters.items():
+            paths_by_cluster.setdefault(label.name, []).append(path)
+    for name, cluster_paths in paths_by_cluster.items():
         rest = [path for path in cluster_paths if path not in candidates.set_aside]
-        if len(clusters) > 1 and len(rest) <= len(cluster_paths) / 2:
+        if len(paths_by_cluster) > 1 and len(rest) <= len(cluster_paths) / 2:
             yield from ((path, name) for path in rest)

@@ -22,7 +22,7 @@ _STACK = re.compile(r"\bdocker stack (?:deploy|up)\b")
 _INSTALLS = re.compile(r"\bhelm\b.{0,200}?\b(?:upgrade|install)\b")
 _LONGEST_LINE = 2_000
 _SETS_IMAGE = re.compile(r"\bset image\b|\bnewTag\b|--set(?:-string)?[ =][^ =]{0,100}(?:[tT]ag|[iI]mage)=")
-_EDITS = re.compile(r"\b(?:sed|yq)\b")
+_SED_OR_YQ = re.compile(r"\b(?:sed|yq)\b")
 _WRITES_DOTENV = re.compile(r"(?:>|\btee\b|\bsed\b)[^>]{0,200}?(?<![\w.])\.env(?![\w.])")
 _ASSIGNED = re.compile(r"\b([A-Z][A-Z0-9_]{0,100})=")
 _STEP = re.compile(r"^ *- (?=[\w-]+:)", re.MULTILINE)
@@ -34,7 +34,7 @@ _SET = re.compile(r"""\s--set(?:-string|-json)?[ =](\S+)""")
 _SET_KEY = re.compile(r"(?:^|,)([\w-]{1,100}(?:\.[\w-]{1,100}){0,10})=([^,]*)")
 _DRY_RUN = re.compile(r"\bhelm (?:lint|unittest)\b|\bhelm template\b(?!.{0,2000}\bapply\b)|--dry-run")
 _ONLY_BUILDS = re.compile(r"compose\b[^&;]{0,300} (?:build|push|config)(?: [^&;]{0,300})?$")
-_AFTER_VARIABLE = re.compile(r"""\s(?:-f|--values)[ =]["']?(?:\.|\$[\w{}]{1,100})?["']?/?([\w./-]{1,300})""")
+_VALUES_FILE_ARGUMENT = re.compile(r"""\s(?:-f|--values)[ =]["']?(?:\.|\$[\w{}]{1,100})?["']?/?([\w./-]{1,300})""")
 _PARAMETER = re.compile(r"""(?:\s-p|--param)[ =]["']?(\w{1,200})=""")
 _STAGE = re.compile(r"""\s(?:--stage|-s)[ =]["']?([\w-]{1,100})""")
 _RUNS_SERVERLESS = re.compile(r"\b(?:serverless|sls)\b")
@@ -59,9 +59,13 @@ class Pipelines:
         name = image.rpartition("/")[2].partition(":")[0]
         for line in (*self._pipeline_lines, *self._script_lines("--set")):
             if match := _SETS_IMAGE.search(line):
-                if name in line or match[0].startswith("--set") or not _names_an_image(line[match.end() :]):
+                sets_chart_value = match.group().startswith("--set")
+                if name in line or sets_chart_value:
                     return True
-            elif _EDITS.search(line) and (f"{name}:" in line or ":latest" in line):
+                arguments = line[match.end() :]
+                if not _names_an_image(arguments):  # a variable may hold any image
+                    return True
+            elif _SED_OR_YQ.search(line) and (f"{name}:" in line or ":latest" in line):
                 return True
         return False
 
@@ -93,10 +97,8 @@ class Pipelines:
             command = _SET.sub("", line)
             places = (path, *command.split())
             labels = (read_path(place).label for place in places)
-            is_for_other_environment = any(label and label.is_certain for label in labels) and not any(
-                map(wanted.matches, places)
-            )
-            if is_for_other_environment:
+            names_an_environment = any(label and label.is_certain for label in labels)
+            if names_an_environment and not any(map(wanted.matches, places)):
                 continue
             if not chart_name_pattern.search(command) and not any(
                 _passes_values_file(file, path, command) for file in files
@@ -135,15 +137,13 @@ class Pipelines:
     @cached_property
     def terraform_variables(self) -> frozenset[str]:
         """Return the names of the Terraform variables that a pipeline passes, or writes to a `.tfvars` file."""
-        steps = (
-            step
-            for lines in self._pipeline_files.values()
-            for step in _STEP.split("\n".join(lines))
-            if "tfvars" in step
-        )
-        written = (name for step in steps if _WRITES_TFVARS.search(step) for name in _IN_TFVARS.findall(step))
+        written: list[str] = []
+        for lines in self._pipeline_files.values():
+            for step in _STEP.split("\n".join(lines)):
+                if "tfvars" in step and _WRITES_TFVARS.search(step):
+                    written += _IN_TFVARS.findall(step)
         passed = frozenset(name for line in self._pipeline_lines for name in _TERRAFORM_VARIABLE.findall(line))
-        # Names are left out, because a name's default is still a good label.
+        # Variables such as `app_name` are left out, because their defaults are still good labels for components.
         return passed.union(name for name in written if not name.endswith("name"))
 
     @cached_property
@@ -243,4 +243,6 @@ def _names_an_image(arguments: str) -> bool:
 def _passes_values_file(file: str, script: str, command: str) -> bool:
     """Return whether a command passes a values file by its path from the root or from the script's folder."""
     folder = posixpath.dirname(script)
-    return any(file in (end, posixpath.join(folder, end)) for end in _AFTER_VARIABLE.findall(command))
+    return any(
+        file in (argument, posixpath.join(folder, argument)) for argument in _VALUES_FILE_ARGUMENT.findall(command)
+    )

@@ -13,8 +13,12 @@ def is_deployed_otherwise(layout: Layout, procfile: Procfile) -> bool:
 
     A platform for which archlint has no reader does not count, because it may well run the Procfile.
     """
-    without_reader = {"deployment", *(row[0] for row in rows_of("unread_forms.tsv"))}
-    return procfile.is_drafted or any(entry.form not in without_reader for entry in layout.inventory.of("unread"))
+    unsupported_formats = {name for name, *_ in rows_of("unread_forms.tsv")}
+    unsupported_formats.add("deployment")  # a pipeline that deploys files from elsewhere
+    is_covered_by_other_format = procfile.is_drafted
+    if is_covered_by_other_format:
+        return True
+    return any(entry.form not in unsupported_formats for entry in layout.inventory.of("unread"))
 
 
 def sign_of_development(layout: Layout, procfile: Procfile) -> str | None:

@@ -39,15 +39,18 @@ def add_productions(contents: Contents, inventory: Inventory, twins: Iterable[Tw
     if choice.production:
         return replace(contents, environments=(choice.production,), is_chosen=True)
     requested = choice.environment
+    # The configuration lists the productions, so none need to be found.
     if requested and choice.further_environments:
         return replace(contents, productions=(Productions(requested, choice.further_environments),), is_chosen=True)
     productions = _find_productions(contents, inventory, twins)
     # Next to `prod-eu` and `prod-us`, a plain `production` chooses neither.
     is_undecided = requested is None or (requested in WantedEnvironment().spellings and requested != productions.first)
+    # `--env` names a production that wasn't read. The caller uses the list to import again.
     if requested and productions.has_further(requested) and not is_undecided:
         return replace(contents, productions=(productions,))
     if not is_undecided or given_files_choose_production(inventory):
         return replace(contents, environments=inventory.environments_read(productions.others), is_chosen=True)
+    # Nothing was chosen, so report the first production as read, and the rest as other environments.
     read = (productions.first,) if productions.first and productions.others else contents.environments
     others = tuple(dict.fromkeys((*productions.others, *contents.other_environments)))
     return replace(contents, environments=read, other_environments=others, productions=(productions,))
@@ -59,32 +62,47 @@ def _find_productions(contents: Contents, inventory: Inventory, twins: Iterable[
     These are environments named for production, clusters without a stage's name, and copies of a folder or file.
     """
     deployed = [entry.path for entry in contents.of("deploys")]
-    copies = [entry.path for entry in contents.entries if entry.rule in _COPY_RULES]
-    repeated = [(first, copy) for copy in copies for first in _likely_original(copy, deployed, inventory.originals)]
-    name_pairs = [names for pair in dict.fromkeys((*twins, *repeated)) if (names := _twin_folders(*pair))]
-    name_pairs += (names for pair in repeated if (names := _twin_files(*pair)))
+    originals_and_copies = _names_of_copies(contents, inventory, twins, deployed)
     excluded_paths = [entry.path for entry in contents.listed if entry.rule == CONFIGURED and entry.role != "deploys"]
     all_names = {
         *_named_for_production(contents, inventory, deployed),
         *(entry.environment for entry in contents.listed if _is_unnamed_production(entry, inventory)),
-        *(copy for _, copy in name_pairs),
+        *(copy for _, copy in originals_and_copies),
     }
-    others = all_names - {production_of(path, all_names) for path in excluded_paths}
+    excluded_by_user = {production_of(path, all_names) for path in excluded_paths}
+    others = all_names - excluded_by_user
+
     # Prefer a name that distinguishes the production that was read: `prod-eu` or `bern` before a plain `prod`.
     read_names = sorted(
         inventory.taken, key=lambda name: (not _is_sibling(name, others, contents), bool(kind_of(name)), name)
     )
-    candidates = (*(first for first, _ in name_pairs), *read_names)
+    candidates = (*(first for first, _ in originals_and_copies), *read_names)
     first = next((name for name in candidates if name not in others), "")
-    copy_names = {name for pair in name_pairs for name in pair} & {first, *others}
+    copy_names = {name for pair in originals_and_copies for name in pair} & {first, *others}
     return Productions(first, tuple(sorted(others)), variants=tuple(_variants(copy_names, others, inventory)))
 
 
-def _variants(folders: Iterable[str], other_productions: Collection[str], inventory: Inventory) -> Iterator[Variant]:
-    """Yield each combination of a custom-named folder and another production that it has files for.
+def _names_of_copies(
+    contents: Contents, inventory: Inventory, twins: Iterable[Twin], deployed: Sequence[str]
+) -> list[tuple[str, str]]:
+    """Return pairs such as `("oslo", "bern")`: the production of a path that was read, and that of its skipped copy.
 
-    Nothing else reads those files: the folder is read with its first production values, and the other productions leave
-    the folder out.
+    `twins` are known pairs of such paths. The names come from the folder or file name in which two paths differ.
+    """
+    copies = [entry.path for entry in contents.entries if entry.rule in _COPY_RULES]
+    path_pairs = [
+        (original, copy) for copy in copies for original in _likely_original(copy, deployed, inventory.originals)
+    ]
+    from_folders = [_twin_folders(original, copy) for original, copy in dict.fromkeys((*twins, *path_pairs))]
+    from_files = [_twin_files(original, copy) for original, copy in path_pairs]
+    return [names for names in (*from_folders, *from_files) if names]
+
+
+def _variants(folders: Iterable[str], other_productions: Collection[str], inventory: Inventory) -> Iterator[Variant]:
+    """Yield each pair of a custom-named folder and another production that it has files for, like `shop/prod-us`.
+
+    Such a pair needs its own import: `shop` alone is read with its first values, such as those for `prod-eu`, and
+    `prod-us` alone leaves `shop` out.
     """
     unread = [
         (path, name)
@@ -134,11 +152,12 @@ def _named_for_production(contents: Contents, inventory: Inventory, deployed: Se
     """Yield the names of the unread environments and clusters that are named for production."""
     for name in inventory.passed_over:
         # A plain `prod` that is also read was only passed over for another file of the same production.
-        is_other_production = _is_production(name) and not (
-            name in WantedEnvironment().spellings and name in inventory.taken
-        )
-        if is_other_production:
+        if not _is_production(name):
+            continue
+        is_read_as_well = name in WantedEnvironment().spellings and name in inventory.taken
+        if not is_read_as_well:
             yield name
+    # Clusters that Flux or Argo CD don't apply here were skipped without a name, so take it from their paths.
     read_names = {label.name for path in deployed if (label := read_path(path).label)}
     if not read_names:
         return
@@ -159,8 +178,11 @@ def _is_unnamed_production(entry: Entry, inventory: Inventory) -> bool:
     """
     if entry.rule not in _CUSTOM_NAME_RULES or is_stage(entry.environment):
         return False
-    is_site = f"/clusters/{entry.environment}/" in f"/{entry.path}/" or all(map(is_place, words_of(entry.environment)))
-    return is_site or not any(map(_is_production, inventory.taken))
+    is_cluster = f"/clusters/{entry.environment}/" in f"/{entry.path}/"
+    if is_cluster or all(map(is_place, words_of(entry.environment))):
+        return True
+    was_named_production_read = any(map(_is_production, inventory.taken))
+    return not was_named_production_read
 
 
 def _likely_original(copy: str, deployed: Sequence[str], originals: Mapping[str, Sequence[str]]) -> list[str]:

@@ -20,7 +20,7 @@ _POSSIBLE_MOCKS = _MOCKS | word_set("mock or product")
 _MAY_NAME_MOCK = re.compile("|".join(sorted(_POSSIBLE_MOCKS)), re.IGNORECASE)
 _AROUND_MOCK = word_set("mocked thing") | word_set("word for a stack")
 _HUMP = re.compile(r"(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])")
-_FORMER = re.compile(r"(?:^_?old|\.old\d?|[._-]bak|\.orig)(?:\.(?:ya?ml|json|toml))?$")
+_OLD_OR_BACKUP = re.compile(r"(?:^_?old|\.old\d?|[._-]bak|\.orig)(?:\.(?:ya?ml|json|toml))?$")
 _SAMPLE = re.compile(r"(?:^|[-_.])(?:example|sample)(?:\.[a-z]+)?\.(?:ya?ml|json|toml)$|\.(?:example|sample|dist)$")
 
 
@@ -33,12 +33,13 @@ def purpose_of(path: str) -> Role | None:
         return "generated"
     if any(name.endswith(_TEST_ENDINGS) for name in segments):
         return "tests"
-    if any(_FORMER.search(name) for name in segments):
+    if any(_OLD_OR_BACKUP.search(name) for name in segments):
         return "unused"
     for outer, name in zip(("", *segments), segments, strict=False):
         # Teams hide a folder with a dot, or sort it first with an underscore.
         role = _PURPOSES.get(name) or _PURPOSES.get(name.strip("._"))
-        if role and not (name in _ALSO_COMPONENTS and outer in _COMPONENT_FOLDERS):
+        is_component_name = name in _ALSO_COMPONENTS and outer in _COMPONENT_FOLDERS
+        if role and not is_component_name:
             return role
     return "examples" if _SAMPLE.search(segments[-1]) else None
 

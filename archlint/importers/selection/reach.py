@@ -16,9 +16,11 @@ from archlint.knowledge.words import word_set
 def is_spare_module(layout: Layout, module: UncalledModule) -> bool:
     """Return whether an uncalled module is in a module library, while a real root module (not an example) exists."""
     # A library is a folder that contains called modules but no root module.
-    libraries = set(map(posixpath.dirname, module.called)).difference(map(posixpath.dirname, module.applied), [""])
-    is_library = posixpath.dirname(module.path) in libraries or _lies_in(module.path, "folder of modules")
-    return is_library and not all(map(layout.purpose_of, module.applied))
+    root_modules = module.applied
+    libraries = set(map(posixpath.dirname, module.called)) - set(map(posixpath.dirname, root_modules))
+    libraries.discard("")  # the top of the repository
+    is_in_library = posixpath.dirname(module.path) in libraries or _lies_in(module.path, "folder of modules")
+    return is_in_library and any(layout.purpose_of(root) is None for root in root_modules)
 
 
 def is_left_by_flux(layout: Layout, root: Unreached | UnreachedLeader) -> bool:
@@ -38,7 +40,8 @@ def is_applied_elsewhere(layout: Layout, root: Unreached) -> bool:
 
 def is_lone_base(layout: Layout, root: Unreached) -> bool:
     """Return whether a root is in a folder such as `base`, while other roots or overlays exist."""
-    has_overlays = root.reach.has_roots or not all(_lies_in(top, "folder of bases") for top in root.tops)
+    outermost_overlays = root.tops
+    has_overlays = root.reach.has_roots or not all(_lies_in(path, "folder of bases") for path in outermost_overlays)
     return has_overlays and _lies_in(root.path, "folder of bases")
 
 
@@ -48,18 +51,22 @@ def is_beside_kustomization(layout: Layout, root: Unreached) -> bool:
 
 
 def is_among_targets(layout: Layout, root: Unreached) -> bool:
-    """Return whether a root is inside an applied folder, or near a folder with several applied ones."""
+    """Return whether a root is inside a folder that Flux or Argo CD applies, or beside several such folders."""
     parents = list(_parents(root.path))
-    if not root.reach.targets.isdisjoint(parents):
+    applied_folders = root.reach.targets
+    if not applied_folders.isdisjoint(parents):
         return True
-    return not _folders_with_several_targets(root.reach).isdisjoint(parents[:2])
+    parent_and_grandparent = parents[:2]
+    return not _folders_with_several_targets(root.reach).isdisjoint(parent_and_grandparent)
 
 
 @lru_cache(maxsize=1)
 def _flux_folders(reach: AppliedFolders, wanted: WantedEnvironment) -> tuple[set[str], set[str]]:
-    """Return the top folders of Flux's targets, and the wanted environment's folders around its roots."""
-    tops = {path.partition("/")[0] for paths in reach.managed.values() for path in paths}
-    return tops, {parent for root in reach.managed for parent in _parents(root) if wanted.matches(parent)}
+    """Return the top-level folders that Flux deploys from (`apps`), and the environment's own (`clusters/prod`)."""
+    targets_by_root = reach.managed
+    top_folders = {target.partition("/")[0] for targets in targets_by_root.values() for target in targets}
+    environment_folders = {parent for root in targets_by_root for parent in _parents(root) if wanted.matches(parent)}
+    return top_folders, environment_folders
 
 
 @lru_cache(maxsize=1)

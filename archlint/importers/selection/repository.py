@@ -41,12 +41,12 @@ class Repository(Layout):
         """The files that describe the components of the draft, once that is made."""
         self.production = Production()
         """What expanders know that their objects and resources do not show."""
-        self._recorded: dict[Entry, str] = {}
+        self._path_by_entry: dict[Entry, str] = {}
         self._selected: set[str] = set()
-        self._used: set[str] = set()
+        self._included_paths: set[str] = set()
         self._doubted: dict[tuple[str, str], str] = {}
         self._claimed: set[str] = set()
-        self._no_text: dict[str, str] = {}
+        self._decoding_errors: dict[str, str] = {}
         self._opens_inputs = False
         self.expanded: dict[Callable[[Repository], Iterable[SourceFile]], list[SourceFile]] = {}
         """What each expander has given."""
@@ -77,7 +77,14 @@ class Repository(Layout):
     def reports(self) -> tuple[dict[Any, Any] | set[str], ...]:
         """Return all collections in which readers have recorded something, in a fixed order."""
         inventory = self.inventory
-        of_repository = self._recorded, self._selected, self._used, self._doubted, self._claimed, self._no_text
+        of_repository = (
+            self._path_by_entry,
+            self._selected,
+            self._included_paths,
+            self._doubted,
+            self._claimed,
+            self._decoding_errors,
+        )
         of_environments = inventory.taken, inventory.passed_over, inventory.passed_over_paths
         of_files = inventory.entries, inventory.alternatives, inventory.inputs, inventory.unread_inputs
         of_coverage = inventory.unread_parts, inventory.replacing_files
@@ -101,7 +108,7 @@ class Repository(Layout):
         except (EncryptedError, NoTextError) as error:
             if isinstance(error, EncryptedError):
                 self.encrypted(path)
-            self._no_text[path] = str(error)
+            self._decoding_errors[path] = str(error)
             raise
         if self._opens_inputs:
             self.add_inputs([path])
@@ -127,7 +134,8 @@ class Repository(Layout):
         """Mark files as part of something that is expanded or set aside, so that no importer reads them raw."""
         for path in paths:
             self._claimed.add(path)
-            if self.links.place_of(path) != path:
+            is_behind_symlink = self.links.place_of(path) != path
+            if is_behind_symlink:  # a search may find it under another path
                 self._claimed.add(self._as_searched(path))
 
     def is_claimed(self, path: str) -> bool:
@@ -142,19 +150,20 @@ class Repository(Layout):
         """Record a part of production that was not read. The gap's path is one of this repository."""
         path = gap.path
         location = self.location(path)
-        if fault := self._no_text.get(path):
+        if fault := self._decoding_errors.get(path):
             gap = replace(gap, reason=fault, is_rejected=False)  # a pipeline may decrypt it
         if path in self.unfollowed:
             gap = replace(gap, reason=self.unfollowed[path], advice=LINK_ADVICE, is_rejected=False)
             location = self._absolute(path)  # of the link itself
         gap = replace(gap, path=self.shown(path))
-        if gap.form:
-            self._recorded[gap.entry] = path
+        is_listed_in_reports = bool(gap.form)
+        if is_listed_in_reports:
+            self._path_by_entry[gap.entry] = path
         self.inventory.add_gap(gap, location, self.tree)
 
     def path_of_entry(self, entry: Entry) -> str | None:
         """Return the repository path of an entry of the inventory, or None if another search has recorded it."""
-        return self._recorded.get(entry)
+        return self._path_by_entry.get(entry)
 
     def encrypted(self, path: str) -> None:
         """Record that a file is encrypted."""
@@ -204,6 +213,8 @@ class Repository(Layout):
         """
         options = self._ranked_alternatives(names, or_any)
         rejected = self.rejected_among(options)
+        # List configured files and those of other environments in the inventory. A rejected file of the wanted
+        # environment isn't listed, because it may still be read underneath the chosen one.
         for option in options:
             if not self.is_file(option.path):
                 continue
@@ -211,13 +222,13 @@ class Repository(Layout):
             shown = self.shown(option.path)
             if verdict is None and self.is_stated(option.path):
                 self.inventory.alternatives[Entry(shown, "deploys", rule=CONFIGURED)] = None
-            elif verdict and verdict.environment and not self.is_wanted(option.path):  # else it may be a layer below
+            elif verdict and verdict.environment and not self.is_wanted(option.path):
                 self.inventory.alternatives[replace(verdict, path=shown)] = None
         return next((option.path for option in options if option not in rejected), None)
 
     def likeliest_file(self, paths: Iterable[str]) -> str | None:
         """Choose one of several files with an object of the same name, like `choose`, but record no environments."""
-        options = self._ranked_alternatives(paths, True)
+        options = self._ranked_alternatives(paths, is_needed=True)
         rejected = {option for option, _ in not_chosen(Candidates(self, options))}
         return next((option.path for option in options if option not in rejected), None)
 
@@ -231,8 +242,12 @@ class Repository(Layout):
                 self.wanted.rank(self.name_of(name)),
             )
 
-        allowed = (name for name in names if not (self.statement(name) and self.is_file(name)) or self.allows(name))
-        return [Alternative(name, "", is_needed) for name in sorted(allowed, key=rank)]
+        def is_allowed(name: str) -> bool:
+            """Return False for a file that `roles` excludes. A stage or workspace name is always allowed."""
+            is_file_with_role = self.statement(name) and self.is_file(name)
+            return not is_file_with_role or self.allows(name)
+
+        return [Alternative(name, form="", is_needed=is_needed) for name in sorted(filter(is_allowed, names), key=rank)]
 
     def allows(self, path: str, form: str = "") -> bool:
         """Return whether the configuration lets a path be read. If not, record that."""
@@ -253,7 +268,8 @@ class Repository(Layout):
     ) -> list[tuple[C, Entry]]:
         """Apply the rules to the candidates, and return those that are set aside, with their verdicts.
 
-        Doubts about paths wait for the draft: see `doubt_of`.
+        A rule of the kind `doubt` sets nothing aside, and only records its matches. For plain paths (`str`), such rules
+        need the finished draft, so `doubt_of` runs them later.
         """
         verdicts: dict[C, Entry] = {}
         candidate_type = type(candidates.left[0]) if candidates.left else object
@@ -270,7 +286,15 @@ class Repository(Layout):
                     verdicts[candidate] = rule.verdict(place.form, detail)
             candidates.left = [remaining for remaining in candidates.left if remaining not in verdicts]
             candidates.set_aside = dict(verdicts)
-        for candidate, entry in verdicts.items():
+        if verdicts or candidates.environments:
+            self._record_environments(candidates, verdicts, place_of, are_read=are_read)
+        return list(verdicts.items())
+
+    def _record_environments(
+        self, candidates: Candidates[C], rejected: dict[C, Entry], place_of: Callable[[C], Candidate], *, are_read: bool
+    ) -> None:
+        """Record the environments of rejected candidates as passed over, and those of the rest as taken if read."""
+        for candidate, entry in rejected.items():
             if entry.environment:
                 self.inventory.passed_over[entry.environment] = None
                 self.inventory.passed_over_paths[place_of(candidate).path, entry.environment] = None
@@ -278,16 +302,17 @@ class Repository(Layout):
             for candidate in candidates.left:
                 if candidate in candidates.environments:
                     self.inventory.taken[candidates.environments[candidate]] = None
-        return list(verdicts.items())
 
     def _rule_applies(self, rule: Rule, path: str) -> bool:
         """Return whether a rule may decide about a path. It may not if the configuration has already decided."""
-        # Inside a configured folder, rules about names and alternatives still apply.
-        return not (self.is_stated(path) if rule.kind in ("name", "alternative") else self.lies_in_stated(path))
+        # Inside a configured folder, these rules still apply. Only the exact configured path is exempt.
+        if rule.kind in ("name", "alternative"):
+            return not self.is_stated(path)
+        return not self.lies_in_stated(path)
 
     def uses(self, paths: Iterable[str]) -> None:
         """Record paths that are included or installed by something that is read."""
-        self._used.update(paths)
+        self._included_paths.update(paths)
 
     def doubt_of(self, path: str) -> tuple[Rule, str] | None:
         """Return the first rule that doubts whether production deploys a path, with its reason, or None."""
@@ -311,24 +336,25 @@ class Repository(Layout):
 
     def decided(self) -> dict[Entry, Entry]:
         """Return the final form of each recorded entry, now that all evidence is there."""
-        return {entry: self._final_entry(entry, path) for entry, path in self._recorded.items()}
+        return {entry: self._final_entry(entry, path) for entry, path in self._path_by_entry.items()}
 
     def _final_entry(self, entry: Entry, path: str) -> Entry:
         """Return an entry with the role and rule that finally apply to its path."""
         if entry.rule:
             # A path that was set aside only for its name still deploys if production includes it.
-            is_used = path in self._used and BY_NAME[entry.rule].kind == "name" and entry.role != "generated"
+            is_used = path in self._included_paths and BY_NAME[entry.rule].kind == "name" and entry.role != "generated"
             return Entry(entry.path, "deploys", entry.form, rule=USED) if is_used else entry
         if self.lies_in_stated(path):
             return replace(entry, rule=CONFIGURED)
         if entry.role == "deploys" and (doubt := self.doubt_of(path)):
             rule, reason = doubt
             return replace(entry, rule=rule.name, reason=reason)
-        if path in self._used or path not in self._selected:
+        # A path that never went through `select` was reached through another file.
+        if path in self._included_paths or path not in self._selected:
             return replace(entry, rule=USED)
         return replace(entry, rule=WANTED if self.is_wanted(path) else UNNAMED)
 
     def _record(self, path: str, entry: Entry) -> None:
         """Add an entry to the inventory, and remember its path."""
-        self._recorded[entry] = path
+        self._path_by_entry[entry] = path
         self.inventory.add(entry)

@@ -14,7 +14,9 @@ _NO_EXTENSION = r"(?:.*/)?[^./]+$"
 _SHEBANG = re.compile(rb"#![^\n]{0,100}\b(?:ba|da|k|z)?sh\b")
 _MAX_BYTES = 256 * 1024
 """A larger file is a program or an installer."""
-_WORD = re.compile(r"""(?P<shell>(?<![\w.-])(?:(?:ba|da|k|z)?sh|source) +(?:-\w+ +){0,5}["']?)?(?P<path>[\w${}./-]+)""")
+_OPTIONAL_SHELL_AND_PATH = re.compile(
+    r"""(?P<shell>(?<![\w.-])(?:(?:ba|da|k|z)?sh|source) +(?:-\w+ +){0,5}["']?)?(?P<path>[\w${}./-]+)"""
+)
 _UNKNOWN_FOLDER = re.compile(r"^(?:.*[$}][^/]*)?(?:\.{0,2}/)*")
 """Matches the start of `./bin/deploy` or `$ROOT/bin/deploy`."""
 
@@ -35,11 +37,13 @@ class ExtensionlessScripts:
         """Yield the scripts that these lines name by a path, or pass to a shell."""
         if not self._paths:
             return
-        for shell, word in dict.fromkeys(_WORD.findall("\n".join(lines))):
+        for shell, word in dict.fromkeys(_OPTIONAL_SHELL_AND_PATH.findall("\n".join(lines))):
             if (shell or "/" in word) and word.rpartition("/")[2] in self._paths_by_name:
-                yield from (path for path in self._meant_by(word) if self._is_script(path, needs_shebang=not shell))
+                yield from (
+                    path for path in self._paths_matching(word) if self._is_script(path, needs_shebang=not shell)
+                )
 
-    def _meant_by(self, word: str) -> list[str]:
+    def _paths_matching(self, word: str) -> list[str]:
         """Return the script at this path from the root, or else all scripts whose paths end with it."""
         relative = _UNKNOWN_FOLDER.sub("", word)
         paths = self._paths_by_name[posixpath.basename(word)]
@@ -49,7 +53,8 @@ class ExtensionlessScripts:
 
     @cached_property
     def _paths(self) -> list[str]:
-        # Pipelines keep their scripts in folders for tools, such as `.github`.
+        """Return the files without an extension, except those in folders for tests, examples and the like."""
+        # Development folders count, because pipelines keep their scripts in folders such as `.github`.
         paths = self._repository.matching(_NO_EXTENSION)
         return [path for path in paths if purpose_of(path) in (None, "development")]
 

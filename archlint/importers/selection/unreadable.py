@@ -38,7 +38,7 @@ _EXACT_ENDINGS = {
 }
 _IN_ANY_CASE = r"(?is:.*\.(?:ya?ml|tf|tfvars|hcl|toml)$)"
 """Matches all files of the two tables above, in any letter case."""
-_WRITTEN = (".template.json", ".tf.json", ".yaml")
+_GENERATED_SUFFIXES = (".template.json", ".tf.json", ".yaml")
 _SUBMODULE = re.compile(r"^[ \t]*(path|url)[ \t]*=[ \t]*([^\r\n]*)", re.MULTILINE)
 _DEPLOYMENT_WORDS = word_set("submodule that deploys")
 _WORKLOAD_WORDS = word_set("file of a workload")
@@ -52,7 +52,7 @@ def has_reader(entry: Entry) -> bool:
 
 
 def unread_deployments(repository: Repository) -> Iterator[UnreadDeployment]:
-    """Yield what each unread entry of the inventory may deploy."""
+    """Yield the scope of each unread deployment: it sets up machines, deploys one folder, or may deploy anything."""
     for entry in repository.inventory.of("unread"):
         form = unread_forms().get(entry.form)
         path = repository.path_of_entry(entry)
@@ -60,6 +60,7 @@ def unread_deployments(repository: Repository) -> Iterator[UnreadDeployment]:
             yield UnreadDeployment(sets_up_machines=True)
         elif form and form.scope == "folder" and path is not None:
             folder = form.project_folder(path)
+            # `services/cart` limits it to that part of the system, but a folder such as `deploy` does not.
             yield UnreadDeployment(only_folder=folder if names_a_part(repository.searched(folder)) else "")
         else:
             yield UnreadDeployment()
@@ -93,6 +94,7 @@ def record_unreadable(repository: Repository) -> None:
         folders: list[str] = []
         for folder in sorted({posixpath.dirname(path) for path in matches if _is_file_of_form(form, path, repository)}):
             is_nested = any(not outer or folder.startswith(f"{outer}/") for outer in folders)
+            # If the tool generates output, a nested project has its own, and is recorded separately.
             if form.output or not is_nested:
                 folders.append(folder)
         for folder in repository.select(folders, form.name):
@@ -106,12 +108,14 @@ def _record_form(repository: Repository, form: DeploymentForm, folder: str) -> N
     """
     output_files = repository.below(posixpath.join(folder, form.output)) if form.output else ()
     advice = form.advice or _BY_HAND
-    if any(path.endswith(_WRITTEN) for path in output_files):
+    if any(path.endswith(_GENERATED_SUFFIXES) for path in output_files):
         reason = f"git shows no change to its generated output in {form.output}"
     else:
         reason = f"archlint can't read this {form.name}"
-        repository.skip(Gap(folder, form.name, form.reason or _NO_READER, advice, fed_by=frozenset()))
-    repository.skip(Gap(folder, "", reason, advice, file_form=form.name))
+        entry_for_reports = Gap(folder, form.name, form.reason or _NO_READER, advice, fed_by=frozenset())
+        repository.skip(entry_for_reports)
+    inputs_for_gate = Gap(folder, form="", reason=reason, advice=advice, file_form=form.name)
+    repository.skip(inputs_for_gate)
 
 
 def record_pipeline(repository: Repository) -> None:
@@ -130,9 +134,12 @@ def _record_submodules(repository: Repository) -> None:
         for section in file.text.split("[submodule"):
             entry = {key: value.strip() for key, value in _SUBMODULE.findall(section)}
             folder = repository.resolve("", entry.get("path", ""))
-            words = words_of(f"{folder} {entry.get('url', '').rpartition('/')[2]}")
-            is_searched = folder and f"{folder}/".startswith(f"{repository.folder}/".lstrip("/"))
-            if folder and is_searched and not _DEPLOYMENT_WORDS.isdisjoint(words) and not any(repository.below(folder)):
+            if not folder:
+                continue
+            remote_name = entry.get("url", "").rpartition("/")[2]
+            is_named_for_deployment = not _DEPLOYMENT_WORDS.isdisjoint(words_of(f"{folder} {remote_name}"))
+            is_searched = f"{folder}/".startswith(f"{repository.folder}/".lstrip("/"))
+            if is_searched and is_named_for_deployment and not any(repository.below(folder)):
                 folders.append(folder)
     for folder in repository.select(folders, "git submodule"):
         repository.skip(Gap(folder, "git submodule", "it is not checked out", "run `git submodule update --init`"))
@@ -192,6 +199,7 @@ def _record_encrypted(repository: Repository) -> None:
             if "\nspec:" in file.text:
                 paths.append(path)
         elif file is None and not _WORKLOAD_WORDS.isdisjoint(words) and _SECRET_WORDS.isdisjoint(words):
+            # If the whole file is encrypted, as by git-crypt, the failed attempt to open it has recorded that.
             is_encrypted = any(entry.path == repository.shown(path) for entry in repository.inventory.of("encrypted"))
             if is_encrypted:
                 paths.append(path)
@@ -201,7 +209,11 @@ def _record_encrypted(repository: Repository) -> None:
 
 def _is_file_of_form(form: DeploymentForm, path: str, repository: Repository) -> bool:
     """Return whether an unclaimed file has the path and the content of a form."""
-    if repository.is_claimed(path) or not re.search(form.within, path):
+    path_pattern = form.within
+    content_pattern = form.holds
+    if repository.is_claimed(path) or not re.search(path_pattern, path):
         return False
-    file = repository.file(path) if form.holds else None
-    return not form.holds or (file is not None and re.search(form.holds, file.text) is not None)
+    if not content_pattern:
+        return True
+    file = repository.file(path)
+    return file is not None and re.search(content_pattern, file.text) is not None

@@ -24,22 +24,23 @@ Values = Mapping[str, str]
 
 
 def other_environments(candidates: Candidates[str]) -> RuleMatches[str]:
-    """Yield each root whose variable names another environment than the wanted one, with that name.
+    """Yield each Terraform root module that a variable assigns to another environment, with that environment's name.
 
-    The variable is one that its neighbours set to production and to another usual environment.
+    A variable counts if sibling roots set it to production and to another standard environment, as with `env = "prod"`
+    and `env = "dev"`. For a root of the wanted environment, the value is recorded instead.
     """
     layout = candidates.layout
-    for variable, values in _variables_of_neighbours(candidates):
-        production = _root_of_production(values)
-        if production is None or not any(map(layout.wanted.matches, values.values())):
+    for variable, value_by_root in _variables_of_neighbours(candidates):
+        production_root = _root_of_production(value_by_root)
+        if production_root is None or not any(map(layout.wanted.matches, value_by_root.values())):
             continue
-        for path, value in values.items():
+        for path, value in value_by_root.items():
             if path in candidates.set_aside or layout.is_wanted(path) or is_shared(value):
                 continue
             if layout.wanted.matches(value):
                 candidates.environments.setdefault(path, value)
-            # A `name` may be that of anything, so it counts only in a copy.
-            elif names_environment(variable) or not candidates.evidence.differ(path, production):
+            # A generic variable such as `name` only counts if the root has mostly the same resources as production.
+            elif names_environment(variable) or not candidates.evidence.differ(path, production_root):
                 yield path, value
 
 
@@ -52,14 +53,15 @@ def without_production(candidates: Candidates[RestrictedToEnvironments]) -> Rule
     if layout.wanted.kind != PRODUCTION:  # `nonprod` may mean any other environment
         return
     with_production = [stack for stack in candidates.left if any(map(layout.wanted.matches, stack.environments))]
-    stages = word_set("allowed stage").union(*(stack.environments for stack in with_production))
+    known_stages = word_set("allowed stage").union(*(stack.environments for stack in with_production))
     for stack in candidates.left:
         is_named_by_user = layout.folder != "" and layout.folder in (stack.path, posixpath.dirname(stack.path))
         if stack in with_production or is_named_by_user or layout.is_wanted(stack.path):
             continue
-        usual = list(filter(_is_usual_environment, stack.environments))
-        if usual and stages.union(usual).issuperset(stack.environments):
-            yield stack, min(usual, key=lambda name: distance(WantedEnvironment(name).kind))
+        standard_names = list(filter(_is_usual_environment, stack.environments))
+        custom_names = set(stack.environments).difference(standard_names)
+        if standard_names and custom_names <= known_stages:
+            yield stack, min(standard_names, key=lambda name: distance(WantedEnvironment(name).kind))
 
 
 def _is_usual_environment(name: str) -> bool:

@@ -15,7 +15,7 @@ from archlint.importers.drafting.sources import Sources
 from archlint.importers.drafting.technologies import of_words
 from archlint.production.parts import Part, SourceFile
 
-_SECTIONS: Mapping[str, Section] = MappingProxyType(
+_SECTION_BY_NODE_TYPE: Mapping[str, Section] = MappingProxyType(
     {
         "actor": "clients",
         "webclient": "clients",
@@ -28,7 +28,7 @@ _GROUPS = frozenset({"system", "network", "standard", "vpc", "subnet", "region",
 """Types of nodes that only hold others, unless they take part in a connection themselves."""
 _NO_COMPONENT = frozenset({"data-asset"})
 
-_CLOUD: Mapping[str, tuple[Section, str | None]] = MappingProxyType(
+_AWS_NODE_TYPES: Mapping[str, tuple[Section, str | None]] = MappingProxyType(
     {
         "api-gateway": ("networks", "api-gateway"),
         "elb": ("networks", "alb"),
@@ -100,7 +100,7 @@ class _Architecture:
         self._part = part
         self._draft = draft
         self._elements = Elements(draft)
-        self._connected = {id for relation in self._relations() for id in relation[1:3]}
+        self._connected = {id for _, caller, callee in self._relations() for id in (caller, callee)}
         self._called = {target for _, _, target in self._relations()}
 
     def draft(self) -> None:
@@ -150,16 +150,18 @@ class _Architecture:
 
     def _section_and_technology(self, node: Part, kind: str, bare_kind: str) -> tuple[Section, str | None]:
         """Classify a node by its type and name. `kind` is a type such as `aws:s3`, and `bare_kind` is then `s3`."""
-        if bare_kind in _CLOUD and kind != bare_kind:
-            return _CLOUD[bare_kind]
+        if bare_kind in _AWS_NODE_TYPES and kind != bare_kind:
+            return _AWS_NODE_TYPES[bare_kind]
         words = f"{node['name'].text() or ''} {bare_kind.replace('-', ' ')}"
         known = of_words(words)
-        if bare_kind in _SECTIONS:
-            section = _SECTIONS[bare_kind]
+        if bare_kind in _SECTION_BY_NODE_TYPE:
+            section = _SECTION_BY_NODE_TYPE[bare_kind]
             if section == "externals" and node["unique-id"].text() not in self._called:
                 section = "clients"  # an external system that only makes calls
-            fits_section = known is not None and (known.section == section or section == "datastores")
-            return (known.section, known.technology) if known is not None and fits_section else (section, None)
+            # A technology in the name must fit the type, but a "database" may turn out to be a cache or a broker.
+            if known is not None and section in (known.section, "datastores"):
+                return known.section, known.technology
+            return section, None
         if bare_kind == "service" and is_program(node["name"].text()):
             return "services", None
         if known is not None:
@@ -207,15 +209,17 @@ def _ends(relation: Part, kind: str) -> list[tuple[str, str]]:
     # Editors write relationships flat, with `source` and `destination` next to the kind.
     is_flat = relationship_type.text() == kind
     fields = (relation["parties"] or relation) if is_flat else relationship_type[kind]
-    first = fields.first("source", "actor", "container")
-    others = list(fields["nodes"].each()) or [fields["destination"]]
+    source_end = fields.first("source", "actor", "container")
+    target_ends = list(fields["nodes"].each()) or [fields["destination"]]
     if is_flat and kind == "deployed-in" and fields["source"]:
         # The source is deployed in the destination, so the destination is the container.
-        container = others[0]
-        others = [first]
-        first = container
-    pairs = (((first["node"] or first).text(), (other["node"] or other).text()) for other in others)
-    return [(source, target) for source, target in pairs if source and target]
+        container = target_ends[0]
+        target_ends = [source_end]
+        source_end = container
+    # An end is an id, or a mapping with the id under `node`.
+    source = (source_end["node"] or source_end).text()
+    targets = [(end["node"] or end).text() for end in target_ends]
+    return [(source, target) for target in targets if source and target]
 
 
 def _call_pairs(relation: Part) -> list[tuple[str, str]]:

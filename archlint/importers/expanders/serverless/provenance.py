@@ -18,7 +18,7 @@ class Tracer(Variables):
     def __init__(self, service: Service, stage: str) -> None:
         super().__init__(service, stage)
         self._source = service
-        self._read: dict[Origin, Part] = {}
+        self._inputs: dict[Origin, Part] = {}
 
     def unresolved_in(self, sections: Iterable[Part]) -> dict[Origin, list[Part]]:
         """Return the inputs of each unresolved value in sections whose variables are filled in."""
@@ -26,30 +26,35 @@ class Tracer(Variables):
         return {origin: self.inputs_of(_as_written(leaf)) for origin, leaf in unresolved.items()}
 
     def inputs_of(self, part: Part) -> list[Part]:
-        """Return the scalars of a part as they are written, and all that their variables may read."""
-        self._read = {}
+        """Return the scalars that a part depends on: its own, and all that its `${...}` variables may refer to."""
+        self._inputs = {}
         try:
-            self._follow(part, 0)
+            self._record_inputs(part, 0)
         except SourceError:  # circular or too large, so anything in the file may be an input
-            return [*self._read.values(), _whole(self._source.file)]
-        return list(self._read.values())
+            return [*self._inputs.values(), _whole_file_as_part(self._source.file)]
+        return list(self._inputs.values())
 
-    def _follow(self, part: Part, depth: int) -> None:
+    def _record_inputs(self, part: Part, depth: int) -> None:
+        """Record each new scalar of a part as an input. Resolving its variables records what they read in turn."""
         for leaf in _leaves(part):
             self._count_work(1, depth)
-            if leaf.origin not in self._read:
-                self._read[leaf.origin] = leaf
+            if leaf.origin not in self._inputs:
+                self._inputs[leaf.origin] = leaf
                 self._resolve_text(leaf, depth + 1)
 
     def _resolve_source(self, source: str, place: Part, depth: int) -> Part:
+        """Resolve a source such as `self:a.b`, and record each entry that it may read. An unknown piece matches any."""
         kind, argument, path = split_source(source.replace(UNKNOWN_TEXT, "*"))
         for root in self._roots(kind, argument.strip("'\"")):
             for entry in self._entries_at(root, path, depth):
-                self._follow(entry, depth)
+                self._record_inputs(entry, depth)
         return super()._resolve_source(source, place, depth)
 
     def _roots(self, kind: str, file_pattern: str) -> Iterator[Part]:
-        """Yield the documents or tables in which a source looks up its path, and record scripts as a whole."""
+        """Yield the data in which a `${self:...}`, `${param:...}` or `${file(...):...}` variable looks up its path.
+
+        A file that is a script can't be searched, so all of it is recorded as an input instead.
+        """
         if kind == "self":
             yield self._service
         elif kind == "param":
@@ -61,8 +66,8 @@ class Tracer(Variables):
                 if file.name.endswith(DATA_SUFFIXES):
                     yield from file.documents[:1]
                 else:
-                    script = _whole(file)
-                    self._read[script.origin] = script
+                    script = _whole_file_as_part(file)
+                    self._inputs[script.origin] = script
 
     def _entries_at(self, root: Part, path: str, depth: int) -> list[Part]:
         """Return the entries that a path with wildcards matches."""
@@ -87,5 +92,5 @@ def _as_written(part: Part) -> Part:
     return part.with_value(origin.file.text[origin.start : origin.end].strip("'\""))
 
 
-def _whole(file: SourceFile) -> Part:
+def _whole_file_as_part(file: SourceFile) -> Part:
     return placed(file.text, Origin(file, 0, len(file.text)))

@@ -42,29 +42,39 @@ def template_of(source: Service, stage: str) -> tuple[SourceFile, list[Gap]]:
     user_resources = _as_one_mapping(sections["resources"])
     version = section("frameworkVersion").text() or ""
     functions = Functions(name, stage, provider, dict(_as_one_mapping(sections["functions"]).items()), version)
-    workflows = dict(_state_machines(sections["stepFunctions"], functions))
-    generated = {**functions.resources(), **_shared_role(provider), **workflows}
-    resources = placed(generated, service.origin)
-    for part in (user_resources["Resources"], user_resources["extensions"]):
-        if part.is_mapping:
-            resources = merged(resources, part)
+    resources = _all_resources(functions, provider, sections["stepFunctions"], user_resources, service)
     stack = provider["stackName"].text() or f"{name}-{stage}"
     outputs = dict(_outputs(user_resources["Outputs"], stack))
     if source.composed:
         outputs.update(_outputs(user_resources["Outputs"], source.composed.stack))
+
+    is_stack_name_known = is_certain(service) and is_certain(provider["stackName"])
     template = {
         **dict(user_resources.items()),
         LABEL: as_name(name),
-        STACK: stack.replace(f"-{stage}", "") if is_certain(service) and is_certain(provider["stackName"]) else "",
+        STACK: stack.replace(f"-{stage}", "") if is_stack_name_known else "",
         "AWSTemplateFormatVersion": "2010-09-09",
         "Globals": {"Function": functions.shared()},
         "Resources": resources,
         "Outputs": outputs,
     }
     tracer = Tracer(source, stage)
-    deployed = DeployedTemplate(ExpandedFile(file, [placed(template, service.origin)]), {})
+    deployed = DeployedTemplate(ExpandedFile(file, [placed(template, service.origin)]), parameters={})
     deployed.variable_inputs = tracer.unresolved_in([provider, *sections.values()])
     return deployed, list(_gaps(source.document, sections, tracer))
+
+
+def _all_resources(
+    functions: Functions, provider: Part, step_functions: Part, user_resources: Part, service: Part
+) -> Part:
+    """Return the resources that the framework generates, with the user's resources and extensions merged in."""
+    workflows = dict(_state_machines(step_functions, functions))
+    generated = {**functions.resources(), **_shared_role(provider), **workflows}
+    resources = placed(generated, service.origin)
+    for part in (user_resources["Resources"], user_resources["extensions"]):
+        if part.is_mapping:
+            resources = merged(resources, part)
+    return resources
 
 
 def _gaps(document: Part, sections: Mapping[str, Part], tracer: Tracer) -> Iterator[Gap]:

@@ -11,10 +11,10 @@ from archlint.importers.selection.environments import WantedEnvironment, read_pa
 from archlint.production.parts import Part, nested_mappings
 from archlint.records import dataclass
 
-_MARKER = "x0stage0x"
+_STAGE_MARKER = "x0stage0x"
 _DEPLOYED_SECTIONS = ("provider", "functions", "resources", "stepFunctions")
 _WORD = re.compile(r"[A-Za-z]+")
-_IRRELEVANT = re.compile(r"#.*|NODE_ENV.*")
+_COMMENT_OR_NODE_ENV = re.compile(r"#.*|NODE_ENV.*")
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,13 +39,14 @@ def stage_signs(service: Service, wanted: WantedEnvironment, paths: Sequence[str
     probe = _Probe(service, wanted.spellings)
     for section in _DEPLOYED_SECTIONS:
         probe.selecting.update(_tested_names(probe.filled(document[section])))
-    probe.at(document, f"stages.{_MARKER}")
-    probe.at(document, f"params.{_MARKER}")
+    # These lookups are made for their side effect: the probe adds each stage name that exists to `selecting`.
+    probe.at(document, f"stages.{_STAGE_MARKER}")
+    probe.at(document, f"params.{_STAGE_MARKER}")
     if service.composed:
-        probe.at(service.composed.project.document, f"stages.{_MARKER}")
+        probe.at(service.composed.project.document, f"stages.{_STAGE_MARKER}")
     declared = _WORD.findall(document.at("provider", "stage").text() or "")
     declared += (path.partition(".env.")[2] for path in paths)
-    words = set(_WORD.findall(_IRRELEVANT.sub("", service.file.text))).intersection(wanted.spellings)
+    words = set(_WORD.findall(_COMMENT_OR_NODE_ENV.sub("", service.file.text))).intersection(wanted.spellings)
     mentioned = {word for word in words if (label := read_path(word).label) and label.is_certain}
     return StageSigns(probe.selecting, set(declared), mentioned)
 
@@ -56,7 +57,10 @@ def choose_stage(
     neighbours: Collection[StageSigns] = (),
     deployed: Collection[str] = (),
 ) -> str:
-    """Return the stage of services that are deployed together. `deployed` are the stages that pipelines pass."""
+    """Return the stage of services that are deployed together. `deployed` are the stages that pipelines pass.
+
+    Of spellings such as `prod` and `production`, prefer the one that selects a value or file in the most services.
+    """
     if wanted.is_named_by(wanted.name):  # only true if the environment was named explicitly
         return wanted.name
     selecting = Counter(name for signs in services for name in signs.selecting)
@@ -79,19 +83,21 @@ class _Probe(Variables):
     """Resolves variables with a marker as the stage, and records which spellings would have found a key or file."""
 
     def __init__(self, service: Service, spellings: Sequence[str]) -> None:
-        super().__init__(service, _MARKER)
+        super().__init__(service, _STAGE_MARKER)
         self._spellings = spellings
         self.selecting: set[str] = set()
 
     def _child(self, part: Part, key: str) -> Part:
-        if _MARKER in key and part.is_mapping:
-            self.selecting.update(name for name in self._spellings if key.replace(_MARKER, name) in part.value)
+        """Look up a key. If it depends on the stage, record each stage name for which the key would exist."""
+        if _STAGE_MARKER in key and part.is_mapping:
+            self.selecting.update(name for name in self._spellings if key.replace(_STAGE_MARKER, name) in part.value)
         return super()._child(part, key)
 
     def _documents_in(self, path: str) -> Sequence[Part]:
-        if _MARKER not in path:
+        """Read a file. If its path depends on the stage, only record each stage name for which the file would exist."""
+        if _STAGE_MARKER not in path:
             return super()._documents_in(path)
-        self.selecting.update(name for name in self._spellings if self._documents_in(path.replace(_MARKER, name)))
+        self.selecting.update(name for name in self._spellings if self._documents_in(path.replace(_STAGE_MARKER, name)))
         return ()
 
 
@@ -99,13 +105,14 @@ def _tested_names(section: Part) -> Iterator[str]:
     """Yield the texts that CloudFormation compares with the stage, and the keys that it looks up by the stage."""
     parts = list(nested_mappings(section))
     parameters = (item for part in parts for item in part["Parameters"].items())
-    aliases = {name for name, parameter in parameters if parameter["Default"].text() == _MARKER}
+    stage_parameters = {name for name, parameter in parameters if parameter["Default"].text() == _STAGE_MARKER}
     mappings = dict(item for part in parts for item in part["Mappings"].items())
 
     def is_stage(part: Part) -> bool:
-        return _MARKER in (part.text(), part.first("Fn::Sub", "!Sub").text()) or (
-            part.first("Ref", "!Ref").text() in aliases
-        )
+        """Return whether a part is the stage itself, or a `Ref` to a parameter that defaults to it."""
+        if _STAGE_MARKER in (part.text(), part.first("Fn::Sub", "!Sub").text()):
+            return True
+        return part.first("Ref", "!Ref").text() in stage_parameters
 
     for part in parts:
         operands = list(part.first("Fn::Equals", "!Equals").each())

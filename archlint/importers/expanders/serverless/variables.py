@@ -17,8 +17,10 @@ from archlint.records import dataclass
 MAX_STEPS = 200_000
 """The limit for one service of values that are visited, plus hundreds of characters that are written."""
 MAX_DEPTH = 120
+_DEPTH_PER_VARIABLE = 3
+_CHARACTERS_PER_STEP = 100
 
-_START = re.compile(r"\$\{\s*[A-Za-z]\w*(?:\(|:(?!:))")
+_VARIABLE_START = re.compile(r"\$\{\s*[A-Za-z]\w*(?:\(|:(?!:))")
 """The start of a variable. It does not match CloudFormation's `${AWS::Region}` and `${Queue.Arn}`."""
 _SOURCE = re.compile(r"([A-Za-z]\w*)(?:\((.*?)\))?(?::(.*))?", re.DOTALL)
 _SIGNS = re.compile(r"""[{}(),'"]""")
@@ -118,16 +120,13 @@ class Variables:
             return with_tokens_unknown(part)
         pieces: list[Part] = []
         index = 0
-        while opening := _START.search(text, index):
-            # Split `${source, fallback, ...}` at its top-level commas.
-            *commas, end = _source_ends(text, opening.start() + 2)
-            starts = (opening.start() + 1, *commas)
-            sources = [text[start + 1 : stop].strip() for start, stop in zip(starts, (*commas, end), strict=True)]
-            value = self._first_with_value(sources, part, depth + 3)
+        while opening := _VARIABLE_START.search(text, index):
+            sources, end = _split_variable(text, opening.start())
+            value = self._first_with_value(sources, part, depth + _DEPTH_PER_VARIABLE)
             if text[opening.start() : end + 1] == text.strip():
                 return value
             pieces += [part.with_value(text[index : opening.start()]), value]
-            self._count_work(len(_as_text(value)) // 100, depth)
+            self._count_work(len(_as_text(value)) // _CHARACTERS_PER_STEP, depth)
             index = end + 1
         return _joined([*pieces, part.with_value(text[index:])], part)
 
@@ -140,6 +139,7 @@ class Variables:
                 return place.with_value(None)
             if source in ("true", "false") or place.with_value(source).number() is not None:
                 return place.with_value(source)
+            # Fill in nested variables first, as in `self:custom.${sls:stage}`, then look the source up.
             value = self._resolve_text(place.with_value(source), depth)
             if not source.startswith("${"):
                 # If the source's name includes another stack's output, it is an `Fn::Join` and can't be looked up.
@@ -177,15 +177,18 @@ class Variables:
         in_service = next(filter(None, values), place.with_value(None))
         if self._composed is None or self._project is None:
             return in_service
-        passed = self._project.filled(self._composed.parameters[name], depth)
-        if not in_service or not passed:
-            return in_service or passed or self._project.filled(self._project._parameter(name, place, depth), depth)
+        from_compose = self._project.filled(self._composed.parameters[name], depth)
+        if not in_service and not from_compose:
+            in_project = self._project._parameter(name, place, depth)
+            return self._project.filled(in_project, depth)
+        if not in_service or not from_compose:
+            return in_service or from_compose
         # Version 3 passes `--param`, which overrides the service's value. In version 4, the service's value wins.
         version = self.at(self._service, "frameworkVersion", depth).text() or ""
         major = version.lstrip("^~= ").partition(".")[0]
-        if major == "4" or in_service.value == passed.value:
+        if major == "4" or in_service.value == from_compose.value:
             return in_service
-        return passed if major == "3" else passed.with_value(UNKNOWN)
+        return from_compose if major == "3" else from_compose.with_value(UNKNOWN)
 
     def _in_file(self, name: str, path: str, place: Part, depth: int) -> Part:
         """Return the value at a path in a YAML or JSON file.
@@ -247,3 +250,14 @@ def _source_ends(text: str, start: int) -> Iterator[int]:
         elif sign in "})":
             level -= 1
     yield len(text)
+
+
+def _split_variable(text: str, start: int) -> tuple[list[str], int]:
+    """Return the sources of the `${source, fallback, ...}` at `start`, and the index of its closing brace."""
+    sources = []
+    source_start = start + len("${")
+    ends = list(_source_ends(text, source_start))
+    for end in ends:
+        sources.append(text[source_start:end].strip())
+        source_start = end + 1
+    return sources, ends[-1]

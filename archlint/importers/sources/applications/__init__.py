@@ -87,33 +87,45 @@ def state_applications(draft: Draft, repositories: Sequence[Repository]) -> None
     payments = Payments(draft)
     _state_heaps(list(first_by_component.values()), draft)
     for repository in repositories:
-        for program in first_by_component.values():
-            store = draft.find(program.component)
-            if store and store.section in _STORES and _is_in_repository(program.origin.file, repository):
-                state_version(store, program, repository)
-                state_verdicts(store, unread_by_image(program, draft.production.programs))
+        _state_store_images(list(first_by_component.values()), draft, repository)
         # Each program is read once, in the first repository that contains its file.
         waiting_files = {program.origin.file for program in waiting}
         files_inside = {file for file in waiting_files if _is_in_repository(file, repository)}
         programs_here = [program for program in waiting if program.origin.file in files_inside]
         waiting = [program for program in waiting if program.origin.file not in files_inside]
-        services = [program for program in programs_here if _section_of_program(program, draft) == "services"]
-        folders = Folders(repository, services or programs_here)
-        files = Files(repository)
-        for program in programs_here:
-            application = Application(program, folders.of(program), files)
-            if application.source is not None:
-                draft.production.built_here.add(program.component)
-            component = draft.component("services", program.component, program.origin)
-            if component.section == "services" and component.name not in draft.tools:
-                state_runtime_of(component, application, repository)
-                _state_sidecars(component, program, folders, files)
-            if component.section == "services" or application.starts_its_code:
-                _state_ineffective_settings(component, application)
-                FieldWriter(application, component, draft, targets, payments).run()
-            if component.section == "services":
-                state_lifecycle(application, component)
-                record_probe_of_image(application, draft.addresses.get(component.name), draft.production)
+        _state_programs(programs_here, draft, repository, targets, payments)
+
+
+def _state_store_images(programs: Sequence[Program], draft: Draft, repository: Repository) -> None:
+    """Record the version of each store in a repository, and the settings that its image ignores."""
+    for program in programs:
+        store = draft.find(program.component)
+        if store and store.section in _STORES and _is_in_repository(program.origin.file, repository):
+            state_version(store, program, repository)
+            state_verdicts(store, unread_by_image(program, draft.production.programs))
+
+
+def _state_programs(
+    programs: Sequence[Program], draft: Draft, repository: Repository, targets: Targets, payments: Payments
+) -> None:
+    """Find the source of each service and job in a repository, and record its runtime, settings and lifecycle."""
+    services = [program for program in programs if _section_of_program(program, draft) == "services"]
+    folders = Folders(repository, services or programs)
+    files = Files(repository)
+    for program in programs:
+        application = Application(program, folders.of(program), files)
+        if application.source is not None:
+            draft.production.built_here.add(program.component)
+        component = draft.component("services", program.component, program.origin)
+        if component.section == "services" and component.name not in draft.tools:
+            state_runtime_of(component, application, repository)
+            _state_sidecars(component, program, folders, files)
+        if component.section == "services" or application.starts_its_code:
+            _state_ineffective_settings(component, application)
+            FieldWriter(application, component, draft, targets, payments).run()
+        if component.section == "services":
+            state_lifecycle(application, component)
+            record_probe_of_image(application, draft.addresses.get(component.name), draft.production)
 
 
 def _state_sidecars(component: Component, program: Program, folders: Folders, files: Files) -> None:
@@ -122,14 +134,14 @@ def _state_sidecars(component: Component, program: Program, folders: Folders, fi
 
 
 def _state_ineffective_settings(component: Component, application: Application) -> None:
-    """Record the variables and commands that have no effect, and remove those variables from `of_image`.
+    """Record the variables and commands that have no effect, and remove those variables from the image's.
 
     Call this before the image's variables are added to the draft.
     """
     variables = application.program.environment.variables.items()
     for verdict in unread_by_program(application.words, application.environment):
         state_verdicts(component, [verdict])
-        application.of_image.pop(verdict.name, None)
+        application.image_variables.pop(verdict.name, None)
         # Read the memory settings again, without the ineffective variable.
         state_memory(
             component, (), {key: (value.text, value.origin) for key, value in variables if key != verdict.name}

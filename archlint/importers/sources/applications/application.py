@@ -37,19 +37,24 @@ class Application:
         if self._dockerfile is not None and source is not None:
             self.image = read_image(self._dockerfile, source.target, arguments)
         deployed = program.environment
-        self.of_image = _effective_image_variables(self.image, deployed)
-        environment = Environment(self.of_image | dict(deployed.variables), deployed.hidden)
-        start = StartupTrace(self.file, sh_is_dash=self.image.sh_is_dash)
-        command = start.main_command(self._start_words(), environment)
-        self.commands = [started for started in start.commands if started.is_certain]
-        self.words = command.words if command else ()
-        self.behind_shell = start.behind_shell(command) if command else None
-        self.environment = command.environment if command else environment
-        other_programs = {program_name(started.words) for started in start.commands if started is not command}
-        self.is_fronted = program.is_fronted or not other_programs.isdisjoint(("nginx", "caddy", "thrust"))
+        self.image_variables = _effective_image_variables(self.image, deployed)
+        environment = Environment(self.image_variables | dict(deployed.variables), deployed.hidden)
+
+        # Follow the start command through its scripts to the main process.
+        startup = StartupTrace(self.file, sh_is_dash=self.image.sh_is_dash)
+        main = startup.main_command(self._start_words(), environment)
+        self.commands = [started for started in startup.commands if started.is_certain]
+        self.words = main.words if main else ()
+        self.behind_shell = startup.behind_shell(main) if main else None
+        self.environment = main.environment if main else environment
+
+        other_programs = {program_name(started.words) for started in startup.commands if started is not main}
+        starts_a_proxy = not other_programs.isdisjoint(("nginx", "caddy", "thrust"))
+        self.is_fronted = program.is_fronted or starts_a_proxy
+
         self.code: Code | None = None
-        is_other_program = of_image(self.image.base) is not None or self._starts_a_monitor()
-        if source is not None and not is_other_program and (language := self._detect_language(source)):
+        is_third_party = of_image(self.image.base) is not None or self._starts_a_monitor()
+        if source is not None and not is_third_party and (language := self._detect_language(source)):
             self.code = files.code(source.folder, language)
 
     def _starts_a_monitor(self) -> bool:
@@ -161,7 +166,7 @@ class Application:
         return self._files.at(context, f"{source}/{path.removeprefix(target)}") if is_inside_target else None
 
     @cached_property
-    def brought(self) -> Mapping[str, Text]:
+    def container_files(self) -> Mapping[str, Text]:
         """Return the files that are mounted, or copied by their name or folder, by their paths in the container."""
         paths: list[str] = []
         context = self.source.context if self.source else ""
@@ -198,7 +203,7 @@ class Application:
         """Yield the path and text of each mounted or copied file whose container path matches a pattern."""
         return (
             (path, text)
-            for path, text in self.brought.items()
+            for path, text in self.container_files.items()
             if any(fnmatchcase(path, pattern) for pattern in patterns)
         )
 

@@ -64,17 +64,20 @@ class Code:
             prefix_length = len(f"{folder}/") if folder else 0
             own_paths = [path for path in self.files.folder.below(folder) if _is_production_code(path[prefix_length:])]
             paths += own_paths
-            for path in own_paths:
-                if not path.endswith(".csproj"):
-                    continue
-                for project in _PROJECT.findall(self.files.text(path).text):
-                    project_path = self.files.folder.resolve(posixpath.dirname(path), project)
-                    if not project_path or project_path in paths:
-                        continue
-                    project_folder = posixpath.dirname(project_path)
-                    if project_folder not in folders:
-                        folders.append(project_folder)  # the outer loop visits it later
+            for project_path in self._referenced_projects(own_paths):
+                project_folder = posixpath.dirname(project_path)
+                if project_path not in paths and project_folder not in folders:
+                    folders.append(project_folder)  # the outer loop visits it later
         return list(dict.fromkeys(paths))
+
+    def _referenced_projects(self, paths: Iterable[str]) -> Iterable[str]:
+        """Yield the path of each project that the `.csproj` files among these paths refer to."""
+        for path in paths:
+            if not path.endswith(".csproj"):
+                continue
+            for reference in _PROJECT.findall(self.files.text(path).text):
+                if project_path := self.files.folder.resolve(posixpath.dirname(path), reference):
+                    yield project_path
 
     @cached_property
     def packages(self) -> dict[str, Package]:

@@ -22,7 +22,9 @@ _WRAPPERS = frozenset(
         "ddtrace-run", "opentelemetry-instrument", "catatonit", "command", "eval",
     }
 )  # fmt: skip
-_WRAPPERS_WITH_A_WORD = frozenset({"bundle", "poetry", "pipenv", "uv", "pdm", "hatch", "newrelic-admin", "watchmedo"})
+_WRAPPERS_WITH_SUBCOMMAND = frozenset(
+    {"bundle", "poetry", "pipenv", "uv", "pdm", "hatch", "newrelic-admin", "watchmedo"}
+)
 """Wrappers that take one word before the command: `bundle exec`, `poetry run`."""
 _WRAPPERS_WITH_OPTIONS = frozenset(
     {
@@ -65,7 +67,7 @@ def _runs_its_arguments(command: Command) -> bool:
     if not rest.words:
         return False
     name = program_name(command.words)
-    precedes_wrapper = rest.words[0].text in _WRAPPERS_WITH_A_WORD or switches_user(rest.words[0].text)
+    precedes_wrapper = rest.words[0].text in _WRAPPERS_WITH_SUBCOMMAND or switches_user(rest.words[0].text)
     is_wrapper = name.endswith(".sh") or ("/" in command.words[0].text and precedes_wrapper)
     return "entrypoint" in name or (is_wrapper and _is_server(_strip_wrappers(rest)))
 
@@ -120,10 +122,10 @@ class StartupTrace:
     """
 
     def __init__(self, find: Callable[[str], Text | None], *, sh_is_dash: bool) -> None:
-        self._find = find
-        self._dashes = {"dash", "sh", *_PACKAGE_MANAGERS} if sh_is_dash else {"dash"}
+        self._find_file = find
+        self._programs_using_dash = {"dash", "sh", *_PACKAGE_MANAGERS} if sh_is_dash else {"dash"}
         self._passes_signals = False
-        self._scripts = 0
+        self._script_count = 0
         self.commands: list[Command] = []
         """Every command that runs at startup, in order."""
 
@@ -144,6 +146,7 @@ class StartupTrace:
 
     def behind_shell(self, main: Command) -> Origin | None:
         """Return where a shell starts `main` without forwarding the stop signal, or None if the signal may arrive."""
+        # The result is only certain if `main` ends the script, apart from commands such as `wait` and `echo`.
         last = next(
             (command for command in reversed(self.commands) if program_name(command.words) not in _AFTER_THE_SERVER),
             None,
@@ -154,36 +157,46 @@ class StartupTrace:
         """Yield the commands that a command finally runs, through its wrappers and scripts."""
         self._passes_signals |= _may_forward_signals(command)
         command = _strip_wrappers(command)
-        words = command.words
         name = program_name(command.words)
-        script = self._script(command) if depth < _MAX_DEPTH and self._scripts < _MAX_SCRIPTS else None
+        script = self._script(command) if depth < _MAX_DEPTH and self._script_count < _MAX_SCRIPTS else None
         if script is None:
-            separators = [index for index, word in enumerate(words) if word.text == "--"]
-            if name == "thrust":  # a proxy, which then starts the server
-                yield replace(command, words=words[:1])
-                yield from self._follow(replace(command, words=words[1:]), depth + 1)
-            elif separators and not _is_server(command):
-                yield from self._follow(replace(command, words=words[separators[0] + 1 :]), depth + 1)
-            elif name in _WRAPPERS_WITH_OPTIONS and (
-                servers := [suffix for suffix in _command_suffixes(command) if _is_server(suffix)]
-            ):
-                yield servers[0]
-            elif _runs_its_arguments(command):
-                yield from self._follow(replace(command, words=words[1:]), depth + 1)
-            elif words:
-                yield command
+            yield from self._follow_program(name, command, depth)
             return
-        self._scripts += 1
+        self._script_count += 1
         text, arguments = script
         # A script without a name is inline (`sh -c`). Shells other than dash exec its last command.
         shell = Script(
-            command.environment, arguments, self._find, execs_last=not text.name and name not in self._dashes
+            command.environment,
+            arguments,
+            self._find_file,
+            execs_last=not text.name and name not in self._programs_using_dash,
         )
         shell.run(text)
         for inner in shell.commands:
             is_certain = inner.is_certain and command.is_certain
             blocking_shell = inner.behind_shell or command.behind_shell
             yield from self._follow(replace(inner, is_certain=is_certain, behind_shell=blocking_shell), depth + 1)
+
+    def _follow_program(self, name: str, command: Command, depth: int) -> Iterator[Command]:
+        """Yield what a program without a readable script runs: the command in its arguments, or else itself."""
+        words = command.words
+        if name == "thrust":  # a proxy, which then starts the server
+            yield replace(command, words=words[:1])
+            yield from self._follow(replace(command, words=words[1:]), depth + 1)
+            return
+        separators = [index for index, word in enumerate(words) if word.text == "--"]
+        if separators and not _is_server(command):  # as in `wait-for db:5432 -- puma`
+            yield from self._follow(replace(command, words=words[separators[0] + 1 :]), depth + 1)
+            return
+        if name in _WRAPPERS_WITH_OPTIONS:
+            servers = [suffix for suffix in _command_suffixes(command) if _is_server(suffix)]
+            if servers:
+                yield servers[0]
+                return
+        if _runs_its_arguments(command):
+            yield from self._follow(replace(command, words=words[1:]), depth + 1)
+        elif words:
+            yield command
 
     def _script(self, command: Command) -> tuple[Text, tuple[Value, ...]] | None:
         """Return the shell script that a command runs, with its arguments, or None. Only a script file has a name."""
@@ -195,21 +208,29 @@ class StartupTrace:
         if name == "supervisord":
             return self._supervisor_script(words)
         if name in _SHELLS and operands:
-            index = words.index(operands[0])
-            if words[index - 1].text.startswith("-") and words[index - 1].text.endswith("c"):
-                # The word after the script becomes `$0`, so it is only passed on if the script has `"$0" "$@"`.
-                script, uses_name = _NAME_AND_ARGUMENTS.subn('"$@"', operands[0].text)
-                first_argument = index + 1 if uses_name else index + 2
-                return Text.inside("", replace(operands[0], text=script)), words[first_argument:]
-            file = self._find(operands[0].text)
-            return (file, words[index + 1 :]) if file is not None else None
+            return self._script_passed_to_shell(words, operands[0])
         may_be_script = words and ("/" in words[0].text or "." in name or "entry" in name)
-        file = self._find(words[0].text) if may_be_script else None
+        file = self._find_file(words[0].text) if may_be_script else None
         if file is None:
             return None
         shebang = file.text[:100].partition("\n")[0].split()
         is_shell = name.endswith(".sh") or any(posixpath.basename(word) in _SHELLS for word in shebang)
         return (file, words[1:]) if is_shell else None
+
+    def _script_passed_to_shell(
+        self, words: tuple[Value, ...], operand: Value
+    ) -> tuple[Text, tuple[Value, ...]] | None:
+        """Return the script and arguments of `sh -c OPERAND ...` or `sh OPERAND ...`, or None for a missing file."""
+        index = words.index(operand)
+        previous_word = words[index - 1].text
+        is_inline = previous_word.startswith("-") and previous_word.endswith("c")
+        if not is_inline:
+            file = self._find_file(operand.text)
+            return (file, words[index + 1 :]) if file is not None else None
+        # The word after the script becomes `$0`, so it is only passed on if the script has `"$0" "$@"`.
+        script, uses_name = _NAME_AND_ARGUMENTS.subn('"$@"', operand.text)
+        first_argument = index + 1 if uses_name else index + 2
+        return Text.inside("", replace(operand, text=script)), words[first_argument:]
 
     def _supervisor_script(self, words: Sequence[Value]) -> tuple[Text, tuple[Value, ...]] | None:
         """Return the command of supervisord's only program as a script, or None if it has several besides nginx."""
@@ -219,7 +240,7 @@ class StartupTrace:
             if config_argument
             else ("supervisord.conf", "/etc/supervisor/conf.d/supervisord.conf")
         )
-        file = next(filter(None, map(self._find, paths)), None)
+        file = next(filter(None, map(self._find_file, paths)), None)
         # These options change what runs, and aren't modelled.
         if file is None or re.search(r"(?m)^(?:numprocs|environment|autostart\W{1,3}false)", file.code):
             return None
@@ -239,7 +260,7 @@ class StartupTrace:
 
     def _package_json_script(self, names: list[str]) -> tuple[Text, tuple[Value, ...]] | None:
         """Return the script in `package.json` with the first of these names, without arguments, or None."""
-        file = self._find("package.json")
+        file = self._find_file("package.json")
         try:
             documents = file.file.documents if file is not None and names else ()
         except SourceError:
@@ -254,7 +275,7 @@ def _is_run_by_python(python: str, argument: str, rest: Sequence[Value]) -> bool
         return False
     if argument.endswith("manage.py"):  # commands of django-celery
         return program_name(rest) in ("celery", "celeryd")
-    programs = (*languages()["python"].programs, *_WRAPPERS, *_WRAPPERS_WITH_A_WORD)
+    programs = (*languages()["python"].programs, *_WRAPPERS, *_WRAPPERS_WITH_SUBCOMMAND)
     return argument == "-m" and program_name(rest) in programs
 
 
@@ -278,7 +299,7 @@ def _strip_plain_wrappers(command: Command) -> Command:
             variables[key] = Value(text, words.pop(0).origin)
         elif name in _WRAPPERS or name.startswith("-"):
             del words[0]
-        elif name in _WRAPPERS_WITH_A_WORD or _is_run_by_python(name, following, words[2:]):
+        elif name in _WRAPPERS_WITH_SUBCOMMAND or _is_run_by_python(name, following, words[2:]):
             del words[:2]
         elif name in _PACKAGE_MANAGERS and following in ("node", "exec"):
             del words[0]

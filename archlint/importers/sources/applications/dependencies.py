@@ -60,7 +60,8 @@ def _read_package_json(text: str) -> Requirements:
     section = _NPM_SECTION.search(text)
     if section:
         for match in _NPM.finditer(text, *section.span()):
-            yield match[1], match[2], match.start(1)
+            name, constraint = match.groups()
+            yield name, constraint, match.start(1)
 
 
 def _read_pom(text: str) -> Requirements:

@@ -50,7 +50,9 @@ class Image:
 
     @property
     def sh_is_dash(self) -> bool:
-        return _DEBIAN.search(self.base.partition("@")[0][-200:]) is not None
+        """Return whether the base image is Debian or Ubuntu, where `sh` is dash."""
+        name_and_tag, _, _digest = self.base.partition("@")
+        return _DEBIAN.search(name_and_tag[-200:]) is not None
 
 
 def read_image(text: Text, target: str | None, build_arguments: Mapping[str, Value]) -> Image:
@@ -62,39 +64,55 @@ def read_image(text: Text, target: str | None, build_arguments: Mapping[str, Val
         keyword = instruction[1].upper()
         rest = _CONTINUED.sub(" ", instruction[2]).strip()
         origin = text.origin(*instruction.span(1))
-        if keyword == "ENTRYPOINT":
-            image.entrypoint = _parse_command(rest, origin, image.shell)
-        elif keyword == "CMD":
-            image.command = _parse_command(rest, origin, image.shell)
-        elif keyword == "HEALTHCHECK":
-            command = _PROBE_COMMAND.sub("", rest)
-            image.probe = Value(" ".join(_parse_json_list(command) or [command]), origin)
-        elif keyword == "SHELL" and "bash" in rest:
-            image.shell = "bash"
-        elif keyword in ("FROM", "ARG", "ENV", "WORKDIR", "COPY", "ADD"):
-            words = _parse_json_list(rest) or words_of(
-                [expand(rest, Environment(arguments | image.variables), origin).text]
-            )
-            operands = [part for part in words if not part.startswith("--")] or [""]
-            if keyword == "FROM":
-                base_image = Image(operands[0], Value(rest, text.origin(*instruction.span(2))))
-                parent = stages.get(operands[0].lower(), base_image)
-                image = replace(parent, variables=dict(parent.variables))
-                # The last operand is the name after `AS`, or the base image if the stage has no name.
-                stages[operands[-1].lower()] = image
-            elif keyword == "ARG":
-                declared = list(_parse_assignments(words, text, instruction))
-                arguments |= {name: default for name, default in declared if default.text}
-                arguments |= {name: build_arguments[name] for name, _ in declared if name in build_arguments}
-            elif keyword == "ENV":
-                # Convert the legacy form `ENV NAME value` to `NAME=value`.
-                pairs = words if "=" in operands[0] else [f"{operands[0]}={' '.join(words[1:])}"]
-                image.variables |= _parse_assignments(pairs, text, instruction)
-            elif keyword == "WORKDIR":
-                image.folder = posixpath.join(image.folder, operands[0])
-            elif not any(part.startswith("--from") for part in words):
-                image.copies += tuple((source, posixpath.join(image.folder, operands[-1])) for source in operands[:-1])
+        if keyword not in ("FROM", "ARG", "ENV", "WORKDIR", "COPY", "ADD"):
+            _apply_command_instruction(image, keyword, rest, origin)
+            continue
+
+        words = _parse_json_list(rest)
+        if not words:
+            expanded = expand(rest, Environment(arguments | image.variables), origin)
+            words = words_of([expanded.text])
+        operands = [part for part in words if not part.startswith("--")] or [""]
+
+        if keyword == "FROM":
+            image = _start_stage(stages, operands, from_line=Value(rest, text.origin(*instruction.span(2))))
+        elif keyword == "ARG":
+            declared = list(_parse_assignments(words, text, instruction))
+            arguments |= {name: default for name, default in declared if default.text}
+            arguments |= {name: build_arguments[name] for name, _ in declared if name in build_arguments}
+        elif keyword == "ENV":
+            # Convert the legacy form `ENV NAME value` to `NAME=value`.
+            pairs = words if "=" in operands[0] else [f"{operands[0]}={' '.join(words[1:])}"]
+            image.variables |= _parse_assignments(pairs, text, instruction)
+        elif keyword == "WORKDIR":
+            image.folder = posixpath.join(image.folder, operands[0])
+        elif not any(part.startswith("--from") for part in words):  # a COPY or ADD from the build context
+            *sources, destination = operands
+            image.copies += tuple((source, posixpath.join(image.folder, destination)) for source in sources)
     return stages.get((target or "").lower()) or _production_stage(stages) or image
+
+
+def _start_stage(stages: dict[str, Image], operands: list[str], from_line: Value) -> Image:
+    """Add and return the stage of `FROM base AS name`. It inherits from `base` if that is an earlier stage."""
+    base = operands[0]
+    name = operands[-1]  # without `AS`, this is the base too
+    parent = stages.get(base.lower(), Image(base, from_line))
+    image = replace(parent, variables=dict(parent.variables))
+    stages[name.lower()] = image
+    return image
+
+
+def _apply_command_instruction(image: Image, keyword: str, arguments: str, origin: Origin) -> None:
+    """Apply an ENTRYPOINT, CMD, HEALTHCHECK or SHELL instruction to the image, and ignore any other."""
+    if keyword == "ENTRYPOINT":
+        image.entrypoint = _parse_command(arguments, origin, image.shell)
+    elif keyword == "CMD":
+        image.command = _parse_command(arguments, origin, image.shell)
+    elif keyword == "HEALTHCHECK":
+        command = _PROBE_COMMAND.sub("", arguments)
+        image.probe = Value(" ".join(_parse_json_list(command) or [command]), origin)
+    elif keyword == "SHELL" and "bash" in arguments:
+        image.shell = "bash"
 
 
 def _production_stage(stages: dict[str, Image]) -> Image | None:
@@ -124,7 +142,9 @@ def _parse_assignments(words: list[str], text: Text, instruction: re.Match[str])
     """Yield the name and value of each `NAME=value` word of an instruction."""
     for word in words:
         name, _, value = word.partition("=")
-        offset = max(instruction.start(2), text.text.find(name, *instruction.span(2)))
+        arguments_start, arguments_end = instruction.span(2)
+        # A name that came from a variable isn't in the text, so it points at the start of the arguments.
+        offset = max(arguments_start, text.text.find(name, arguments_start, arguments_end))
         yield name, Value(value, text.origin(offset, offset + len(name)))
 
 

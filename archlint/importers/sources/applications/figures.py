@@ -39,7 +39,7 @@ READERS: Mapping[str, Callable[[LibraryUse], Lookup]] = {
 }
 _NUMBER = re.compile(r"-?\d{1,12}(?:\.\d{1,9})?")
 _OUTSIDE_CODE = frozenset({"properties", "appsettings", "address", "visible-address", "variables"})
-_BINDS = "@ConfigurationProperties"
+_CONFIGURATION_PROPERTIES = "@ConfigurationProperties"
 """With this, Spring gives the settings to an object that the code has made."""
 _WAIT_FIELDS = ("calls.timeout", "calls.pool.acquire_timeout")
 """Nearly no library limits these by default.
@@ -136,31 +136,42 @@ class LibraryValues:
                 setting, None, use.origin, Doubt("some of its settings aren't in these files"), default_text
             )
         if configured is not None:
-            if setting.words.get(configured.text) == "per-core":
-                return LibraryValue(setting, None, configured.origin, per_core=1)
-            if configured.text.endswith(CORES):
-                factor = configured.text.removesuffix(CORES) or "1"
-                per_core = float(factor) if _NUMBER.fullmatch(factor) else None
-                return LibraryValue(setting, None, configured.origin, per_core=per_core)
-            if not configured.is_known:
-                reason = f"the value of `{setting.name}` isn't in these files"
-                return LibraryValue(setting, None, configured.origin, Doubt(reason), default_text)
-            if overriding_file := self._overriding_source(setting):
-                return LibraryValue(
-                    setting, None, configured.origin, Doubt(f"{overriding_file} may override `{setting.name}`")
-                )
-            value = _to_manifest_value(configured.text, setting)
-            return LibraryValue(setting, value, configured.origin, is_read=not configured.origin.basis)
+            return self._resolve_configured(setting, configured, default_text)
         if not defaults and setting.per_core is None:
             return None
         if doubt := self._why_default_is_uncertain(setting, defaults):
-            return LibraryValue(setting, None, use.origin, doubt, default_text)
+            return LibraryValue(setting, value=None, origin=use.origin, doubt=doubt, usual=default_text)
+        return self._resolve_default(setting, defaults)
+
+    def _resolve_configured(self, setting: Setting, configured: Value, default_text: str) -> LibraryValue:
+        """Convert a configured text into a count per CPU core, a plain value, or the reason why it is unknown."""
+        origin = configured.origin
+        if setting.words.get(configured.text) == "per-core":  # a word such as `auto`
+            return LibraryValue(setting, value=None, origin=origin, per_core=1)
+        if configured.text.endswith(CORES):  # the result of an expression such as `2 * cpu_count()`
+            factor = configured.text.removesuffix(CORES) or "1"
+            per_core = float(factor) if _NUMBER.fullmatch(factor) else None
+            return LibraryValue(setting, value=None, origin=origin, per_core=per_core)
+        if not configured.is_known:
+            doubt = Doubt(f"the value of `{setting.name}` isn't in these files")
+            return LibraryValue(setting, value=None, origin=origin, doubt=doubt, usual=default_text)
+        if overriding_file := self._overriding_source(setting):
+            doubt = Doubt(f"{overriding_file} may override `{setting.name}`")
+            return LibraryValue(setting, value=None, origin=origin, doubt=doubt)
+        is_assumed = bool(origin.basis)
+        return LibraryValue(setting, _to_manifest_value(configured.text, setting), origin, is_read=not is_assumed)
+
+    def _resolve_default(self, setting: Setting, defaults: tuple[str, ...]) -> LibraryValue:
+        """Return a setting's default, with an origin that explains where the value comes from."""
+        use = self.use
         value = _to_manifest_value(defaults[0], setting) if defaults else None
-        if use.library.calls == "python-sites" and value == "none":
+        are_call_arguments_read = use.library.calls == "python-sites"
+        if are_call_arguments_read and value == "none":
             return LibraryValue(setting, value, use.origin.noted(f"`{setting.name}` is not set"))
-        is_common = str(setting.gives).startswith(use.library.common)
-        origin = use.origin.based_on(f"default of {use.library.name}{COMMON if is_common else ''}")
-        is_settable = setting.keys or setting.flags or setting.variables or str(setting.gives).startswith("calls.retr")
+        field = str(setting.gives)
+        is_rarely_changed = field.startswith(use.library.common)
+        origin = use.origin.based_on(f"default of {use.library.name}{COMMON if is_rarely_changed else ''}")
+        is_settable = setting.keys or setting.flags or setting.variables or field.startswith("calls.retr")
         if not is_settable:  # it follows from other settings
             origin = use.origin.noted(f"standard {use.library.name} behaviour")
         return LibraryValue(setting, value, origin, per_core=setting.per_core)
@@ -168,11 +179,11 @@ class LibraryValues:
     def _why_default_is_uncertain(self, setting: Setting, defaults: tuple[str, ...]) -> Doubt | None:
         """Return why a setting's default may not hold, or None if it is certain."""
         library = self.use.library
-        is_call_read = library.calls == "python-sites" or (
-            library.calls == "store" and setting.gives == "calls.timeout"
-        )
-        # A wrapper or deadline may add a timeout, so "no timeout" is only certain for a driver or a call that was read.
-        if defaults == ("none",) and setting.gives in _WAIT_FIELDS and not is_call_read:
+        are_call_arguments_read = library.calls == "python-sites"
+        is_driver_timeout = library.calls == "store" and setting.gives == "calls.timeout"
+        defaults_to_no_timeout = defaults == ("none",) and setting.gives in _WAIT_FIELDS
+        # For any other client, a wrapper or a deadline may add a timeout.
+        if defaults_to_no_timeout and not (are_call_arguments_read or is_driver_timeout):
             return Doubt("no setting was found")
         if veto := self._why_code_may_change(setting):
             return veto
@@ -196,11 +207,13 @@ class LibraryValues:
         """Return the source file that sets up the library in code, and so may override a configuration file, or ""."""
         code = self.use.application.code
         library = self.use.library
-        if code is None or not _OUTSIDE_CODE.issuperset(library.reads):
+        is_configured_outside_code = _OUTSIDE_CODE.issuperset(library.reads)
+        if code is None or not is_configured_outside_code:
             return ""
-        texts = code.having((*library.veto_words, *setting.veto_words))
+        setup_keywords = (*library.veto_words, *setting.veto_words)
+        texts = code.having(setup_keywords)
         # With `@ConfigurationProperties`, Spring still applies the file's settings to the object.
-        return next((text.name for text in texts if _BINDS not in text.code), "")
+        return next((text.name for text in texts if _CONFIGURATION_PROPERTIES not in text.code), "")
 
     def _why_code_may_change(self, setting: Setting) -> Doubt | None:
         """Return why the source code may change a setting, or None if it cannot."""
@@ -251,7 +264,8 @@ def _to_manifest_value(text: str, setting: Setting) -> Plain | None:
         return None
 
     if setting.unit == "words":
-        return list(dict.fromkeys(filter(None, map(translate, text.replace(",", " ").split())))) or None
+        translations = [translate(word) for word in text.replace(",", " ").split()]
+        return list(dict.fromkeys(word for word in translations if word)) or None
     translated = translate(text)
     if setting.unit in ("word", "flag"):
         text = (translated or "") if setting.words else text
@@ -261,7 +275,13 @@ def _to_manifest_value(text: str, setting: Setting) -> Plain | None:
     text = translated or text
     if setting.unit in ("s", "ms"):
         return _parse_duration(text, setting.unit)
-    text = text.rpartition(":")[2].partition(",")[0].rstrip("%")  # `-t 5:16` of Puma, `--autoscale 16,2`
+    return _parse_count_or_percentage(text, setting)
+
+
+def _parse_count_or_percentage(text: str, setting: Setting) -> str | int | None:
+    """Return a percentage as text or a count as an integer, or None if the text is no valid number."""
+    # Take the maximum of a range: 16 in Puma's `-t 5:16` and in Celery's `--autoscale 16,2`.
+    text = text.rpartition(":")[2].partition(",")[0].rstrip("%")
     if not _NUMBER.fullmatch(text):
         return None
     if setting.unit == "%":
@@ -269,7 +289,7 @@ def _to_manifest_value(text: str, setting: Setting) -> Plain | None:
     number = int(float(text))
     if setting.unit == "retries":
         number += 1  # the manifest counts the first attempt too
-    minimum = -1 if setting.gives == "calls.pool.overflow" else 1
+    minimum = -1 if setting.gives == "calls.pool.overflow" else 1  # an overflow of -1 is unlimited
     return number if number >= minimum else None
 
 

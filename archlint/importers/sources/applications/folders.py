@@ -36,7 +36,7 @@ _PROJECT_NAME_PATTERNS = {
         re.compile(r"""^(?:rootProject\.)?name ?= ?["']([\w.-]{1,200})""", re.MULTILINE),
     ),
 }
-_FRAMEWORKS = {"RAILS_ENV": "config/environments/production.rb", "DJANGO_SETTINGS_MODULE": "manage.py"}
+_FRAMEWORK_FILE_BY_VARIABLE = {"RAILS_ENV": "config/environments/production.rb", "DJANGO_SETTINGS_MODULE": "manage.py"}
 """A variable of a workload, and a file of the applications that read it. Buildpacks need no Dockerfile."""
 
 _COMMIT = re.compile(r":[\w.-]{0,80}?\b[0-9a-f]{7,40}$")
@@ -89,14 +89,15 @@ class Folders:
             return self._declared_source(program)
         if not _is_team_built(program):
             return None
+        # `shop:docs-1.2` is another build than `shop:1.2`, so the image's name doesn't lead to its source.
         if self._has_its_own_tag(program):
-            return self._source_of_siblings(program, self._declared_source)
+            return self._source_of_same_image(program, self._declared_source)
         return (
             self._named_source(program)
-            or self._source_of_siblings(program, self._declared_source)
-            or self._source_of_siblings(program, self._named_source)
+            or self._source_of_same_image(program, self._declared_source)
+            or self._source_of_same_image(program, self._named_source)
             or self._root_source(program)
-            or self._source_of_siblings(program, self._root_source)
+            or self._source_of_same_image(program, self._root_source)
         )
 
     @cached_property
@@ -126,12 +127,13 @@ class Folders:
         return self._builds[name] if name in self._builds else self._source_by_name(name or program.component)
 
     def _root_source(self, program: Program) -> Source | None:
+        """Return the repository's root if it fits as a program's source, or None if the image has its own build."""
         name = image_name(program.image)
         if self._has_its_own_tag(program) or name in self._builds:
             return None
         return self._source_at_root(program, name)
 
-    def _source_of_siblings(self, program: Program, find: _Finder) -> Source | None:
+    def _source_of_same_image(self, program: Program, find: _Finder) -> Source | None:
         """Return the source that `find` gives for the programs with the same image, or None if they disagree."""
         identity = image_identity(program)
         if identity is None:
@@ -173,17 +175,20 @@ class Folders:
         """Return the source of a build whose context is relative to `start`, or None if that folder does not exist."""
         resolve = self._repository.resolve
         is_file = self._repository.is_file
-        folder = resolve(start, context)
-        if folder is None or not self._repository.is_folder(folder):
+        context_folder = resolve(start, context)
+        if context_folder is None or not self._repository.is_folder(context_folder):
             return None
-        paths = (resolve(folder, name) for name in (_DOCKERFILES if dockerfile is None else (dockerfile,)))
-        path = next((path for path in paths if path is not None and is_file(path)), None)
-        places = (folder,) if path is None else (posixpath.dirname(path), folder)
+        names = _DOCKERFILES if dockerfile is None else (dockerfile,)
+        paths = (resolve(context_folder, name) for name in names)
+        dockerfile_path = next((path for path in paths if path is not None and is_file(path)), None)
+
+        # The code is where a dependency file is: next to the Dockerfile, in the context, or in a copied folder.
+        places = (context_folder,) if dockerfile_path is None else (posixpath.dirname(dockerfile_path), context_folder)
         code_folder = next(filter(self._has_dependency_file, places), None)
-        if code_folder is None and path is not None:
-            image = read_image(FileText(self._repository, path), target, {})
-            code_folder = self._copied_code_folder(image, folder)
-        return Source(folder if code_folder is None else code_folder, folder, path, target)
+        if code_folder is None and dockerfile_path is not None:
+            image = read_image(FileText(self._repository, dockerfile_path), target, {})
+            code_folder = self._copied_code_folder(image, context_folder)
+        return Source(context_folder if code_folder is None else code_folder, context_folder, dockerfile_path, target)
 
     def _copied_code_folder(self, image: Image, context: str) -> str | None:
         """Return the only folder with a dependency file that the Dockerfile copies into the image, or None."""
@@ -222,19 +227,25 @@ class Folders:
         for path in self._production_files("skaffold*.y*ml", "*compose*.y*ml"):
             for image, context, dockerfile, target in _builds_in(self._repository.documents(path)):
                 source = self._source_of_build(posixpath.dirname(path), context, dockerfile)
-                if source is not None and (name := image_name(image)):
-                    default_source = self._source_of_build("", source.context or ".")
-                    if default_source and default_source.dockerfile and default_source.folder == source.folder:
-                        source = default_source  # a file that does not deploy may build the image in its own way
-                    if "prod" in target:
-                        source = replace(source, target=target)
-                    earlier = sources.setdefault(name, source)
-                    sources[name] = earlier if earlier and source and earlier.folder == source.folder else None
+                if source is None or not (name := image_name(image)):
+                    continue
+                source = self._as_production_build(source, target)
+                earlier = sources.setdefault(name, source)
+                if earlier is not None and earlier.folder != source.folder:
+                    sources[name] = None
         for path in self._production_files("pom.xml", "build.gradle", "build.gradle.kts"):
             for image in _JIB_IMAGE.findall(FileText(self._repository, path).code):
                 if name := image_name(image):
-                    sources.setdefault(name, self._source_of_build("", posixpath.dirname(path) or ".", ""))
+                    sources.setdefault(name, self._source_of_build("", posixpath.dirname(path) or ".", dockerfile=""))
         return sources
+
+    def _as_production_build(self, source: Source, stage: str) -> Source:
+        """Return a source with its context's default Dockerfile, and with `stage` if that is named for production."""
+        # A file that doesn't deploy may build the same code in its own way, such as with `Dockerfile.dev`.
+        default_source = self._source_of_build("", source.context or ".")
+        if default_source and default_source.dockerfile and default_source.folder == source.folder:
+            source = default_source
+        return replace(source, target=stage) if "prod" in stage else source
 
     @cached_property
     def _folders_by_name(self) -> dict[str, set[str]]:
@@ -250,19 +261,20 @@ class Folders:
 
         `api` also matches `shop-api` if a Dockerfile builds it.
         """
-        ending = _last_word(name)
+        last_word = _last_word(name)
         is_full_match = normal(name) in self._folders_by_name
-        folders = self._folders_by_name.get(normal(name if is_full_match else ending), set())
+        folders = self._folders_by_name.get(normal(name if is_full_match else last_word), set())
         source = self._source_of_build("", next(iter(folders))) if len(folders) == 1 else None
         if source is None or source.dockerfile is not None:
             return source
         # The folder has no Dockerfile, but a stage of the root's Dockerfile may build it.
         root = self._source_of_build("", self._repository.folder or ".")
-        text = FileText(self._repository, root.dockerfile).code if root and root.dockerfile else ""
-        if root is None or source.folder not in text:
+        root_dockerfile = FileText(self._repository, root.dockerfile).code if root and root.dockerfile else ""
+        if root is None or source.folder not in root_dockerfile:
             return source if is_full_match else None
-        stages = [stage for stage in _STAGE.findall(text) if ending in stage]
-        stage = next((stage for stage in reversed(stages) if "prod" in stage), next(reversed(stages), None))
+        stages = [stage for stage in _STAGE.findall(root_dockerfile) if last_word in stage]
+        production_stages = [stage for stage in stages if "prod" in stage]
+        stage = next(reversed(production_stages or stages), None)
         return replace(root, folder=source.folder, target=stage) if stage else source
 
     def _source_at_root(self, program: Program, name: str) -> Source | None:
@@ -275,21 +287,11 @@ class Folders:
         source = self._source_of_build("", root or ".")
         is_unread = not program.image and program.environment.hidden == "file"  # a patch, or a chart that is elsewhere
         has_other_dockerfile = self._has_its_own_dockerfile(name)
-        needs_no_dockerfile = "java" in map(
-            dependencies.language_of, self._repository.files_in(root, *dependencies.PATTERNS)
-        )
-        framework_files = (
-            _FRAMEWORKS[variable] for variable in program.environment.variables if variable in _FRAMEWORKS
-        )
-        needs_no_dockerfile = needs_no_dockerfile or any(
-            self._repository.is_file(posixpath.join(root, path)) for path in framework_files
-        )
-        if (
-            source is None
-            or not (source.dockerfile or (needs_no_dockerfile and name))
-            or is_unread
-            or has_other_dockerfile
-        ):
+        needs_no_dockerfile = self._builds_without_dockerfile(program, root)
+        if source is None or is_unread or has_other_dockerfile:
+            return None
+        is_buildable = source.dockerfile or (needs_no_dockerfile and name)
+        if not is_buildable:
             return None
         normal_name = normal(name)
         is_named_like_project = any(
@@ -297,7 +299,20 @@ class Folders:
             for project_name in self._project_names
         )
         is_only_one = self._images_without_source == {name} and self._may_be_built_here(program, source)
-        return source if is_named_like_project or not name or is_only_one else None
+        is_named_by_pipeline = not name
+        return source if is_named_like_project or is_named_by_pipeline or is_only_one else None
+
+    def _builds_without_dockerfile(self, program: Program, folder: str) -> bool:
+        """Return whether a buildpack can build a folder: it has Java, or a framework that the program configures."""
+        dependency_files = self._repository.files_in(folder, *dependencies.PATTERNS)
+        if "java" in map(dependencies.language_of, dependency_files):
+            return True
+        framework_files = (
+            _FRAMEWORK_FILE_BY_VARIABLE[name]
+            for name in program.environment.variables
+            if name in _FRAMEWORK_FILE_BY_VARIABLE
+        )
+        return any(self._repository.is_file(posixpath.join(folder, path)) for path in framework_files)
 
     def _may_be_built_here(self, program: Program, source: Source) -> bool:
         """Return whether anything ties an image to the repository. Without that, it may be a vendor's."""
@@ -306,7 +321,7 @@ class Folders:
         owner = normal(program.image.partition("/")[0])
         if owner in self._project_names or _last_word(image_name(program.image)) in word_set("role of an image"):
             return True
-        if not _FRAMEWORKS.keys().isdisjoint(program.environment.variables):
+        if not _FRAMEWORK_FILE_BY_VARIABLE.keys().isdisjoint(program.environment.variables):
             return True
         # Otherwise its command must name a source file, or a word from the Dockerfile or the dependencies.
         paths = [*self._repository.files_in(source.folder, *dependencies.PATTERNS), *filter(None, [source.dockerfile])]

@@ -40,7 +40,10 @@ class SharedImages:
 
 
 def image_identity(program: Program) -> ImageIdentity | None:
-    """Return a key that is equal for equal images. Return None for an unidentified image, or one without code."""
+    """Return a key that is equal for equal images: the image, and the template expression of any unknown part.
+
+    Return None if that expression is missing, or for a stock image, which has none of the team's code.
+    """
     name = image_name(program.image)
     if name in word_set("stock image"):
         return None

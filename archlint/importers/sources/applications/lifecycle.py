@@ -50,6 +50,7 @@ def record_probe_of_image(application: Application, address: Address | None, pro
 
 
 def _health_check_skips_database(application: Application) -> bool:
+    """Return whether a property turns off the health check's database test. The first one that is set decides."""
     keys = languages()[application.code.language].deep_switches if application.code else ()
     for key in keys:
         switch = properties_of(application).get(key)

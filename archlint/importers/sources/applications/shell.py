@@ -13,7 +13,7 @@ from archlint.production.programs import Environment, Value
 from archlint.records import dataclass
 
 _TOKEN = re.compile(
-    r"""\\\r?\n|#.*|<<-?[ ]?["']?(?P<end>\w++)["']?|(?P<redirect>\d?[<>]{1,2}&?[ ]?[^\s;|&]*+|&>[ ]?\S*+)"""
+    r"""\\\r?\n|#.*|<<-?[ ]?["']?(?P<heredoc>\w++)["']?|(?P<redirect>\d?[<>]{1,2}&?[ ]?[^\s;|&]*+|&>[ ]?\S*+)"""
     r"""|(?P<mark>;;|&&|\|\||[;&|\n()])"""
     r"""|(?P<word>(?>(?:\$\((?>(?:[^()]|\((?>(?:[^()]|\([^()]*+\))*)\))*)\)|\$\{[^}\n]{0,200}+\}|`[^`]*+`|"(?>(?:[^"\\]|\\[\s\S])*)"?"""
     r"""|'[^']*+'?|\\[^\r\n]|[^\s;&|()<>"'\\`])+))"""
@@ -44,11 +44,11 @@ class Command:
 
 @dataclass(frozen=True, slots=True)
 class _Line:
-    """The raw words of one command with their offsets, and the operators before (`after`) and behind it (`ends`)."""
+    """The raw words of one command with their offsets, and the operators before and behind it."""
 
     words: list[tuple[int, str]]
-    after: str
-    ends: str
+    operator_before: str
+    terminator: str
 
 
 @dataclass(slots=True)
@@ -63,19 +63,24 @@ class _Block:
 def _split_commands(text: str) -> Iterator[_Line]:
     """Yield the commands of a script as raw words, without comments, redirections and here-documents."""
     words: list[tuple[int, str]] = []
-    offset, operator_before, heredoc_delimiter = 0, "", None
+    offset = 0
+    operator_before = ""
+    heredoc_delimiter = None
     while token := _TOKEN.search(text, offset):
         offset = token.end()
-        heredoc_delimiter = token["end"] or heredoc_delimiter
-        if token["word"] and (words or token["word"] not in ("then", "do", "else", "{")):
-            words.append((token.start(), token["word"]))
-        elif token["word"]:
-            yield _Line([(token.start(), token["word"])], operator_before, "")
-        elif mark := token["mark"]:
-            if words or mark == ";;":
-                yield _Line(words, operator_before, mark)
-                words, operator_before = [], mark
-            if mark == "\n" and heredoc_delimiter:
+        heredoc_delimiter = token["heredoc"] or heredoc_delimiter
+        word = token["word"]
+        if not words and word in ("then", "do", "else", "{"):
+            # A command may follow such a keyword directly, so the keyword becomes a line of its own.
+            yield _Line([(token.start(), word)], operator_before, terminator="")
+        elif word:
+            words.append((token.start(), word))
+        elif operator := token["mark"]:
+            if words or operator == ";;":
+                yield _Line(words, operator_before, operator)
+                words = []
+                operator_before = operator
+            if operator == "\n" and heredoc_delimiter:
                 end = re.compile(rf"^\s?{heredoc_delimiter}\r?$", re.MULTILINE).search(text, offset)
                 offset = end.end() if end else len(text)
                 heredoc_delimiter = None
@@ -89,28 +94,22 @@ def expand(text: str, environment: Environment, origin: Origin, arguments: Seque
 
     def variable_text(match: re.Match[str]) -> str:
         """Return the text for one `$name` or `${name:-default}`, and record its origin."""
-        name = match[1] or match[4]
-        operator = match[2] or ""
-        operand = (match[3] or "").strip("\"'")
-        if name.isdecimal():
-            value = arguments[int(name) - 1] if 0 < int(name) <= len(arguments) else None
-        elif name in "@*#?":
-            all_arguments = " ".join(word.text for word in arguments)
-            place = arguments[0].origin if arguments and name in "@*" else origin
-            value = Value({"#": str(len(arguments)), "?": UNKNOWN_TEXT}.get(name, all_arguments), place)
-        else:
-            value = environment.get(name, origin)
+        braced_name, operator, quoted_operand, bare_name = match.groups("")
+        name = braced_name or bare_name
+        operand = quoted_operand.strip("\"'")
+        value = _parameter_value(name, environment, origin, arguments)
         # With a colon, as in `${name:-default}`, an empty value counts as unset.
         is_set = value is not None and (value.text != "" or ":" not in operator)
-        if operator.endswith("+"):
+        if operator.endswith("+"):  # `${name:+text}` gives the text only if the variable is set
             if value is not None and not value.is_known:
                 return UNKNOWN_TEXT
             return operand if is_set else ""
-        if operator and not operator.endswith(("-", "=", "?")):
+        if operator and not operator.endswith(("-", "=", "?")):  # edits such as `${name%.txt}` aren't simulated
             return UNKNOWN_TEXT
         if value is not None and is_set:
             origins.append(value.origin)
             return value.text.replace("$", "")
+        # The default applies. Its origin notes if a Secret may set the variable after all.
         if len(origins) == 1 and not name.isdecimal():
             origins[0] = environment.without(name, origin)
         return UNKNOWN_TEXT if operator.endswith("?") else operand
@@ -120,7 +119,22 @@ def expand(text: str, environment: Environment, origin: Origin, arguments: Seque
     for _ in range(3):
         text = _VARIABLE.sub(variable_text, text)[:_MAX_LENGTH]
     text = _ARITHMETIC.sub(lambda match: arithmetic(match[1]), text)
-    return Value(_COMMAND_SUBSTITUTION.sub(UNKNOWN_TEXT, _COMMAND_SUBSTITUTION.sub(UNKNOWN_TEXT, text)), origins[-1])
+    for _ in range(2):  # `$(a $(b))` needs two passes
+        text = _COMMAND_SUBSTITUTION.sub(UNKNOWN_TEXT, text)
+    return Value(text, origins[-1])
+
+
+def _parameter_value(name: str, environment: Environment, origin: Origin, arguments: Sequence[Value]) -> Value | None:
+    """Return the value of `$1`, `$#`, `$?`, `$@`, `$*` or a named variable, or None if it isn't set."""
+    if name.isdecimal():
+        return arguments[int(name) - 1] if 0 < int(name) <= len(arguments) else None
+    if name == "#":
+        return Value(str(len(arguments)), origin)
+    if name == "?":
+        return Value(UNKNOWN_TEXT, origin)
+    if name in ("@", "*"):
+        return Value(" ".join(word.text for word in arguments), arguments[0].origin if arguments else origin)
+    return environment.get(name, origin)
 
 
 class Script:
@@ -141,11 +155,11 @@ class Script:
         self._variables = dict(environment.variables)
         self._hidden = environment.hidden
         self._arguments = tuple(arguments)
-        self._source = source
+        self._find_sourced_file = source
         self._blocks: list[_Block] = []
         self._functions: dict[str, tuple[Text, list[_Line]]] = {}
         self._steps = 0
-        self._status: bool | None = True
+        self._last_succeeded: bool | None = True
         self.commands: list[Command] = []
 
     @property
@@ -167,24 +181,26 @@ class Script:
             self._steps += 1
             if self._steps > _MAX_STEPS:
                 return
-            names = [word for _, word in line.words]
-            is_pattern = bool(self._blocks) and self._blocks[-1].subject is not None and line.ends in ("|", ")")
-            if is_pattern and self._blocks[-1].runs is False and len(names) == 1:
-                self._enter_case_branch(names[0], line, waiting)
-            elif (line.ends == "(" and len(names) == 1 and "=" not in names[0]) or names[:1] == ["function"]:
-                # A function definition: `name() {` or `function name {`.
-                function_name = names[-2] if names[-1] == "{" else names[-1]
-                self._functions[function_name] = text, _function_body(names, waiting)
-            elif names:
-                self._run_line(text, line, names[0])
-            if line.ends == ";;" and self._blocks:
+            words = [word for _, word in line.words]
+            block = self._blocks[-1] if self._blocks else None
+            awaits_case_pattern = block is not None and block.subject is not None and block.runs is False
+            is_function_header = line.terminator == "(" and len(words) == 1 and "=" not in words[0]  # `name() {`
+            if awaits_case_pattern and line.terminator in ("|", ")") and len(words) == 1:
+                self._enter_case_branch(words[0], line, waiting)
+            elif is_function_header or words[:1] == ["function"]:
+                function_name = words[-2] if words[-1] == "{" else words[-1]
+                self._functions[function_name] = text, _function_body(words, waiting)
+            elif words:
+                self._run_line(text, line, words[0])
+            # `;;` ends a branch of `case`.
+            if line.terminator == ";;" and self._blocks:
                 self._blocks[-1].runs = False
 
     def _enter_case_branch(self, pattern: str, line: _Line, waiting: Iterator[_Line]) -> None:
         """Read the patterns of a `case` branch, and enter the branch if the subject matches one."""
         block = self._blocks[-1]
         patterns = [pattern]
-        while line.ends == "|" and (following := next(waiting, None)):
+        while line.terminator == "|" and (following := next(waiting, None)):
             line = following
             patterns += [word for _, word in line.words]
         subject = block.subject or ""
@@ -192,7 +208,10 @@ class Script:
         self._enter_branch(None if UNKNOWN_TEXT in subject else fits)
 
     def _enter_branch(self, holds: bool | None) -> None:
-        """Record whether the next branch of the current block runs, given whether its condition `holds`."""
+        """Record whether the next branch of the current block runs, given whether its condition `holds`.
+
+        `has_run` says whether an earlier branch of the block was taken. For all three values, None means unknown.
+        """
         block = self._blocks[-1]
         if block.has_run or holds is False:
             block.runs = False
@@ -208,38 +227,44 @@ class Script:
         """Simulate one line: a keyword of `if`, `case` or a loop, a test, or a command."""
         if first in ("if", "elif"):
             if first == "if":
-                self._blocks.append(_Block(True))
-            self._status = self._evaluate_test(self._expand_words(text, line.words[1:]))
+                self._blocks.append(_Block(runs=True))
+            self._last_succeeded = self._evaluate_test(self._expand_words(text, line.words[1:]))
         elif first in ("then", "else") and self._blocks:
-            self._enter_branch(self._status if first == "then" else True)
+            self._enter_branch(self._last_succeeded if first == "then" else True)
         elif first == "case":
             subject = "".join(word.text for word in self._expand_words(text, line.words[1:2]))
-            self._blocks.append(_Block(False, subject=subject))
+            self._blocks.append(_Block(runs=False, subject=subject))
         elif first == "do":
-            self._blocks.append(_Block(None))
+            self._blocks.append(_Block(runs=None))
         elif first in ("fi", "esac", "done"):
             del self._blocks[-1:]
         elif first in ("[", "[[", "test") or line.words[-1][1] == "]]":
-            self._status = self._combine_status(line.after, self._evaluate_test(self._expand_words(text, line.words)))
+            self._last_succeeded = self._combine_status(
+                line.operator_before, self._evaluate_test(self._expand_words(text, line.words))
+            )
         else:
-            # A command after `&&` only runs on success, and one after `||` on failure.
-            needed_status = {"&&": True, "||": False}.get(line.after)
-            runs: bool | None = True
-            if needed_status is not None:
-                runs = None if self._status is None else self._status == needed_status
-            self._blocks.append(_Block(runs))
-            if self._is_branch_taken is not False:
-                self._run_command(text, line)
-            del self._blocks[-1:]
+            self._run_unless_skipped(text, line)
+
+    def _run_unless_skipped(self, text: Text, line: _Line) -> None:
+        """Simulate a command, unless its branch isn't taken or a preceding `&&` or `||` skips it."""
+        needed_status = {"&&": True, "||": False}.get(line.operator_before)
+        runs: bool | None = True  # None is unknown
+        if needed_status is not None:
+            runs = None if self._last_succeeded is None else self._last_succeeded == needed_status
+        # The operator acts like an `if` block around this one command.
+        self._blocks.append(_Block(runs))
+        if self._is_branch_taken is not False:
+            self._run_command(text, line)
+        del self._blocks[-1:]
 
     def _combine_status(self, mark: str, holds: bool | None) -> bool | None:
         """Combine a test's result with the previous status by `&&` or `||`. None is unknown."""
         if mark not in ("&&", "||"):
             return holds
         decisive_result = mark == "||"  # True decides `||`, and False decides `&&`
-        if decisive_result in (self._status, holds):
+        if decisive_result in (self._last_succeeded, holds):
             return decisive_result
-        return None if None in (self._status, holds) else holds
+        return None if None in (self._last_succeeded, holds) else holds
 
     def _evaluate_test(self, words: list[Value]) -> bool | None:
         """Return the result of a `[ ... ]` or `test` condition, or None if it is unknown."""
@@ -291,42 +316,68 @@ class Script:
 
     def _run_command(self, text: Text, line: _Line) -> None:
         """Simulate a simple command: set its variables, run it if it is built in, or else record it."""
-        raw_words = [pair for pair in line.words if pair[1] not in ("export", "readonly", "local", "declare", "{", "}")]
-        assigned: dict[str, Value] = {}
-        while raw_words and (assignment := _ASSIGNMENT.match(raw_words[0][1])):
-            offset, word = raw_words.pop(0)
-            value = self._expand_word(word[assignment.end() :], text.origin(offset, offset + len(word)))
-            # The value is unknown in an uncertain branch, after `+=`, and for a non-empty array.
-            is_known = (
-                self._is_branch_taken
-                and not assignment[2]
-                and (line.ends != "(" or text.text.startswith("()", offset + len(word)))
-            )
-            assigned[assignment[1]] = value if is_known else Value(UNKNOWN_TEXT, value.origin)
-        # `: ${NAME:=default}` assigns a default.
-        if len(raw_words) == 2 and raw_words[0][1] == ":" and (name := _VARIABLE.search(raw_words[1][1])) and name[1]:
-            assigned[name[1]] = (
-                self._expand_words(text, raw_words[1:])[0]
-                if self._is_branch_taken
-                else Value(UNKNOWN_TEXT, text.origin())
-            )
+        ignored = ("export", "readonly", "local", "declare", "{", "}")
+        raw_words = [(offset, word) for offset, word in line.words if word not in ignored]
+        assigned = self._pop_assignments(text, line, raw_words)
+        if default := self._assigned_default(text, raw_words):
+            assigned |= default
             raw_words = []
         words = self._expand_words(text, raw_words)
         # The last block is this command's own, so the one before it is the enclosing branch.
-        self._status = None if self._blocks[:-1] and self._blocks[-2].runs and not words else True
+        is_in_taken_branch = len(self._blocks) > 1 and self._blocks[-2].runs
+        # Commands are assumed to succeed. The status of a bare assignment in a branch is left unknown.
+        self._last_succeeded = None if is_in_taken_branch and not words else True
         if not words:
             self._variables |= assigned
         elif not self._run_if_built_in(words):
-            execs = (
-                self._execs_last
-                or next((part.text for part in words if part.text not in ("eval", "command")), "") == "exec"
-            )
-            offset, program = raw_words[0]
-            shell = None if execs and line.ends not in ("|", "&") else text.origin(offset, offset + len(program))
-            environment = Environment(self._variables | assigned, self._hidden)
-            self.commands.append(Command(tuple(words), environment, bool(self._is_branch_taken), shell))
-            if words[0].text in ("exec", "exit") and words[-1].text != "exec" and self._is_branch_taken:
-                self._steps = _MAX_STEPS  # ends the script
+            self._record_command(text, line, raw_words[0], words, assigned)
+
+    def _pop_assignments(self, text: Text, line: _Line, raw_words: list[tuple[int, str]]) -> dict[str, Value]:
+        """Remove the leading `NAME=value` words from `raw_words`, and return their values by name."""
+        assigned: dict[str, Value] = {}
+        while raw_words:
+            offset, word = raw_words[0]
+            assignment = _ASSIGNMENT.match(word)
+            if assignment is None:
+                break
+            del raw_words[0]
+            name, appends = assignment.groups()
+            end = offset + len(word)
+            value = self._expand_word(word[assignment.end() :], text.origin(offset, end))
+            is_filled_array = line.terminator == "(" and not text.text.startswith("()", end)
+            is_known = self._is_branch_taken and not appends and not is_filled_array
+            assigned[name] = value if is_known else Value(UNKNOWN_TEXT, value.origin)
+        return assigned
+
+    def _assigned_default(self, text: Text, raw_words: list[tuple[int, str]]) -> dict[str, Value]:
+        """Return the variable that the command `: ${NAME:=default}` sets, or nothing for any other command."""
+        if len(raw_words) != 2:
+            return {}
+        (_, program), (_, argument) = raw_words
+        variable = _VARIABLE.search(argument) if program == ":" else None
+        name = variable[1] if variable else None
+        if not name:
+            return {}
+        if not self._is_branch_taken:
+            return {name: Value(UNKNOWN_TEXT, text.origin())}
+        return {name: self._expand_words(text, raw_words[1:])[0]}
+
+    def _record_command(
+        self, text: Text, line: _Line, first_raw_word: tuple[int, str], words: list[Value], assigned: dict[str, Value]
+    ) -> None:
+        """Add an external command to `commands`, and end the script after a certain `exec COMMAND` or `exit`."""
+        program = next((word.text for word in words if word.text not in ("eval", "command")), "")
+        is_piped_or_background = line.terminator in ("|", "&")
+        replaces_shell = (self._execs_last or program == "exec") and not is_piped_or_background
+        offset, written = first_raw_word
+        behind_shell = None if replaces_shell else text.origin(offset, offset + len(written))
+        environment = Environment(self._variables | assigned, self._hidden)
+        is_certain = bool(self._is_branch_taken)
+        self.commands.append(Command(tuple(words), environment, is_certain, behind_shell))
+
+        is_bare_exec = words[-1].text == "exec"  # it only redirects output
+        if words[0].text in ("exec", "exit") and not is_bare_exec and is_certain:
+            self._steps = _MAX_STEPS  # ends the script
 
     def _run_if_built_in(self, words: list[Value]) -> bool:
         """Simulate a shell function, `source`, `shift` or `set --`. Return False for any other command."""
@@ -340,7 +391,7 @@ class Script:
             self._arguments = caller_arguments
         elif name in (".", "source") and rest:
             self._steps += 100
-            if (file := self._source(rest[0].text)) is not None:
+            if (file := self._find_sourced_file(rest[0].text)) is not None:
                 self.run(file)
             elif "activate" not in rest[0].text and self._hidden == "nothing":
                 # An unread file may set any variable, unless it only activates a virtual environment.

@@ -22,7 +22,7 @@ _ANNOTATION_ARGUMENT = re.compile(
 _CLASS = re.compile(r"[\s{]{0,20}([\w.:]{1,200}class)\b")
 _INTERFACE = re.compile(r"\binterface\s{1,9}(\w{1,120})")
 _RETRYER = re.compile(r"(?:Retryer\.Default|DefaultRetryer)\(")
-_DECLARATIONS = re.compile(r";|\{\r?\n|\n\r?\n")
+_METHOD_SEPARATOR = re.compile(r";|\{\r?\n|\n\r?\n")
 _PLACEHOLDER = re.compile(r"\\?\$\{([^{}:]{1,200})(?::([^{}]{0,200}))?\}")
 _ROUTE = re.compile(r"spring\.cloud\.gateway\.(?:server\.webflux\.)?routes\[\d{1,3}\]\.uri")
 
@@ -41,19 +41,16 @@ def _annotations(text: Text, word: str, properties: Properties) -> Iterator[tupl
     """Yield the start, end and named arguments of each annotation `word`. An unnamed argument is `value`."""
     for match in re.finditer(rf"{re.escape(word)}\b\s{{0,4}}(\()?", text.code):
         origin = text.origin(match.start(), match.start() + len(word))
-        end = expression_end(text.code, match.end(), "") if match[1] else match.end()
-        # Groups 1 and 2 match a name with a quoted value, and groups 3 and 4 a name with a bare one.
-        arguments = {
-            argument[1] or argument[3] or "value": argument[2] or argument[4]
-            for argument in _ANNOTATION_ARGUMENT.finditer(text.code, match.end(), end)
-        }
-        if match[1] and (bare := _CLASS.match(text.code, match.end())):
-            arguments["value"] = bare[1]
-        yield (
-            match.start(),
-            end,
-            {key: fill_properties(Value(raw, origin), properties) for key, raw in arguments.items()},
-        )
+        has_arguments = bool(match[1])
+        end = expression_end(text.code, match.end(), stops="") if has_arguments else match.end()
+        arguments = {}
+        for argument in _ANNOTATION_ARGUMENT.finditer(text.code, match.end(), end):
+            name_of_quoted, quoted_value, name_of_bare, bare_value = argument.groups()
+            arguments[name_of_quoted or name_of_bare or "value"] = quoted_value or bare_value
+        if has_arguments and (class_literal := _CLASS.match(text.code, match.end())):  # `IOException.class`
+            arguments["value"] = class_literal[1]
+        values = {key: fill_properties(Value(raw, origin), properties) for key, raw in arguments.items()}
+        yield match.start(), end, values
 
 
 def feign(use: LibraryUse) -> Iterator[LibraryUse]:
@@ -65,9 +62,13 @@ def feign(use: LibraryUse) -> Iterator[LibraryUse]:
                 names = [arguments[key] for key in ("contextId", "configKey", "name", "value") if key in arguments]
                 if names:
                     arguments |= _retryer(use, arguments.get("configuration"))
-                    client = replace(use, origin=names[0].origin, name=names[0].text, stated=arguments, sources=(text,))
-                    # Without an address, a client looks up its name in the registry.
-                    yield replace(client, address=LibraryValues(client).address or names[-1])
+                    client_name = names[0]
+                    service_name = names[-1]
+                    client = replace(
+                        use, origin=client_name.origin, name=client_name.text, stated=arguments, sources=(text,)
+                    )
+                    # Without an address, a client looks up the service in the registry.
+                    yield replace(client, address=LibraryValues(client).address or service_name)
 
 
 def _retryer(use: LibraryUse, configuration: Value | None) -> dict[str, Value]:
@@ -83,6 +84,7 @@ def _retryer(use: LibraryUse, configuration: Value | None) -> dict[str, Value]:
     if match is None:
         return {}
     arguments = file.code[match.end() : expression_end(file.code, match.end(), "")]
+    # The call is `Retryer.Default(period, maxPeriod, maxAttempts)`. Without arguments, its name stands for the default.
     last_argument = arguments.rpartition(",")[2].strip()
     attempts = evaluate_in_file(use, file, last_argument).text if last_argument else "Retryer.Default"
     return {"retryer": Value(attempts, file.origin(*match.span()))}
@@ -94,18 +96,19 @@ def annotated(use: LibraryUse) -> Iterator[LibraryUse]:
     The `sources` of each use are those methods.
     """
     code = use.application.code
-    word = use.library.constructors[0]
-    library = next(known for known in languages()["java"].libraries if known.id == "spring-cloud-openfeign")
-    for client in feign(replace(use, library=library)):
-        if code:
-            for text in code.having((word,)):
-                for start, end, arguments in _annotations(text, word, properties_of(use.application)):
-                    if sources := _methods_wrapped_by(client, text, start, end):
-                        name = arguments["name"].text if "name" in arguments else client.name
-                        origin = text.origin(start, start + len(word))
-                        yield replace(
-                            use, origin=origin, name=name, address=client.address, stated=arguments, sources=sources
-                        )
+    if code is None:
+        return
+    annotation = use.library.constructors[0]  # such as `@Retry`
+    feign_library = next(known for known in languages()["java"].libraries if known.id == "spring-cloud-openfeign")
+    for client in feign(replace(use, library=feign_library)):
+        for text in code.having((annotation,)):
+            for start, end, arguments in _annotations(text, annotation, properties_of(use.application)):
+                methods = _methods_wrapped_by(client, text, start, end)
+                if not methods:
+                    continue
+                name = arguments["name"].text if "name" in arguments else client.name
+                origin = text.origin(start, start + len(annotation))
+                yield replace(use, origin=origin, name=name, address=client.address, stated=arguments, sources=methods)
 
 
 def _methods_wrapped_by(client: LibraryUse, text: Text, start: int, end: int) -> tuple[Text, ...]:
@@ -117,22 +120,31 @@ def _methods_wrapped_by(client: LibraryUse, text: Text, start: int, end: int) ->
     client_file = client.sources[0]
     if (interface := _INTERFACE.search(client_file.code)) is None:
         return ()
-    methods = _DECLARATIONS.split(client_file.code[interface.end() :])
+    methods = _METHOD_SEPARATOR.split(client_file.code[interface.end() :])
     if text is client_file and start < interface.start():
         return (client_file,)
     if text is client_file:
-        index = len(_DECLARATIONS.findall(client_file.code, interface.end(), start))
+        index = len(_METHOD_SEPARATOR.findall(client_file.code, interface.end(), start))
         return tuple(Text(client_file.name, method, client.origin) for method in methods[index : index + 1])
-    # The annotation is on a caller. Find its fields of the client's type: `Type name`, or `name: Type` in Kotlin.
-    fields = re.findall(rf"\b{interface[1]}\s{{1,9}}(\w{{1,80}})|(\w{{1,80}})\s?:\s?{interface[1]}\b", text.code)
-    body_start = text.code.find("{", end) + 1
-    body = text.code[body_start : expression_end(text.code, body_start, "")] if body_start else ""
-    called = {name for pair in fields for name in re.findall(rf"\b{''.join(pair)}\s{{0,40}}\.(\w{{1,80}})\(", body)}
+    # The annotation is on a caller.
+    called = _methods_called_on(type_name=interface[1], code=text.code, start=end)
     return tuple(
         Text(client_file.name, method, client.origin)
         for method in methods
         if any(f" {name}(" in method for name in called)
     )
+
+
+def _methods_called_on(type_name: str, code: str, start: int) -> set[str]:
+    """Return the methods that the first `{...}` block after `start` calls on fields of a type."""
+    body_start = code.find("{", start) + 1
+    body = code[body_start : expression_end(code, body_start, stops="")] if body_start else ""
+    # A field is declared as `Type name` in Java, and as `name: Type` in Kotlin.
+    declaration = rf"\b{type_name}\s{{1,9}}(\w{{1,80}})|(\w{{1,80}})\s?:\s?{type_name}\b"
+    methods: set[str] = set()
+    for java_field, kotlin_field in re.findall(declaration, code):
+        methods.update(re.findall(rf"\b{java_field or kotlin_field}\s{{0,40}}\.(\w{{1,80}})\(", body))
+    return methods
 
 
 def gateway(use: LibraryUse) -> Iterator[LibraryUse]:
@@ -156,7 +168,7 @@ def _retry_filter_settings(properties: Properties, filters: str) -> dict[str, Va
         short = properties.get(f"{filters}[{index}]")
         name = properties.get(f"{filters}[{index}].name")
         if short is not None and short.text.startswith("Retry="):
-            parts = zip(("retries", "statuses", "methods"), short.text[6:].split(","), strict=False)
+            parts = zip(("retries", "statuses", "methods"), short.text.removeprefix("Retry=").split(","), strict=False)
             return {key: Value(text.strip(), short.origin) for key, text in (*parts, ("Retry", "true"))}
         if name is not None and name.text == "Retry":
             keys = ("retries", "methods", "backoff.firstBackoff", "backoff.maxBackoff")

@@ -32,6 +32,7 @@ _SAME_PROTOCOL = {
 _RELATIONAL = frozenset({"postgresql", "mysql", "sql-server", "oracle"})
 _CACHES = frozenset({"redis", "memcached"})
 _ANY_ENGINE_SERVICES = frozenset({"rds", "aurora", "cloud-sql", "rds-proxy"})
+_EMBEDDED_ENGINES = ("sqlite", "jdbc:h2", "hsqldb")
 _ADDRESS_SUFFIX = re.compile(r"(?:_{1,2}BASE)?_{1,2}(?:URL|URI|ENDPOINT|HOST|ADDRESS)$", re.IGNORECASE)
 _ADDRESS_VARIABLES = ("DATABASE_URL", "DATABASE_URI", "DB_URL", "SQLALCHEMY_DATABASE_URI")
 
@@ -51,7 +52,7 @@ class Targets:
         self._draft = draft
         self._catalogue = Catalogue()
         self._store_by_folder: dict[str, Component] = {}
-        self._needed = {
+        self._names_in_use = {
             name for component in draft for field in ("calls", "depends_on") for name, _ in component.items(field)
         }
 
@@ -69,7 +70,10 @@ class Targets:
         program = route.application.program
         host = _known_host(route)
         name = external_name(route)
-        if not name or not self._draft.is_whole or (host and program.resolve(host)):
+        is_standalone_manifest = self._draft.is_whole
+        if not name or not is_standalone_manifest:
+            return None
+        if host and program.resolve(host):  # a file does deploy it
             return None
         if (existing := self._draft.find(name)) is not None:
             return existing if existing.section in ("services", "externals") and name != program.component else None
@@ -123,32 +127,43 @@ class Targets:
         if len(needed) == 1:
             return Connection(needed[0], next(self._addresses_of(needed[0], application), first_address))
         # Otherwise use a call that the manifest declares, or guess the database behind a secret address.
-        is_configured = any(not value.is_known or "://" in value.text for value in addresses)
-        is_configured = is_configured or application.environment.hidden != "nothing"
-        is_own_database = use.library.stores == () and is_configured and not application.program.is_function
-        is_embedded = any(word in value.text for value in addresses[:1] for word in ("sqlite", "jdbc:h2", "hsqldb"))
-        if is_embedded:
+        if first_address is not None and any(engine in first_address.text for engine in _EMBEDDED_ENGINES):
             return None
-        may_guess = is_own_database and not needed and self._draft.is_whole
+        may_guess = _has_main_database(use, addresses) and not needed and self._draft.is_whole
         if link := self._declared_store(use, component, technologies, first_address):
-            if may_guess and normal(link.target) == normal(self._name_for_secret_store(use)):
-                self._store_for_secret_address(use, technologies)  # the manifest refers to what the files suggest
-            guess = self._guessed_store(use, technologies) if may_guess else None
-            section: Section = "caches" if link.target_section == "caches" else "datastores"
-            store = self._draft.stand_in(section, link.target, use.origin)
-            is_suggested = store is guess and store.name not in self._draft.stand_ins
-            return Connection(store, first_address, None if is_suggested else link)
+            return self._declared_connection(use, link, technologies, first_address, may_guess=may_guess)
         target = self._store_for_secret_address(use, technologies) if may_guess else None
         return None if target is None else Connection(target, first_address)
+
+    def _declared_connection(
+        self, use: LibraryUse, link: DeclaredLink, technologies: set[str], address: Value | None, *, may_guess: bool
+    ) -> Connection:
+        """Return the connection for a call that the manifest declares, with a stand-in store if no file deploys one.
+
+        The connection keeps the `link` only if the files alone wouldn't have suggested the same store.
+        """
+        guessed_store = None
+        if may_guess:
+            if normal(link.target) == normal(self._name_for_secret_store(use)):
+                # The manifest uses the name of a guessed database, so add that one to the draft first.
+                self._store_for_secret_address(use, technologies)
+            guessed_store = self._guessed_store(use, technologies)
+        section: Section = "caches" if link.target_section == "caches" else "datastores"
+        store = self._draft.stand_in(section, link.target, use.origin)
+        is_suggested_by_files = store is guessed_store and store.name not in self._draft.stand_ins
+        return Connection(store, address, link=None if is_suggested_by_files else link)
 
     def declared(self, owner: Component, field: str, technologies: set[str]) -> list[DeclaredLink]:
         """Return a component's declared links to targets that may be of these technologies."""
         return [link for link in links_from(owner, field, self._draft) if self._leads_to(link, technologies)]
 
     def _leads_to(self, link: DeclaredLink, technologies: set[str]) -> bool:
+        """Return whether a link's target may be one of the technologies, going by the draft or else by the manifest."""
         target = self._draft.matching(link.target)
         if target is None or (link.target_technology and not target.stated("technology")):
-            return self._is_compatible(link.target_technology, None, link.target_section, technologies)
+            return self._is_compatible(
+                link.target_technology, mode=None, section=link.target_section, technologies=technologies
+            )
         return self.speaks(target, technologies)
 
     def _declared_store(
@@ -167,7 +182,10 @@ class Targets:
         return chosen
 
     def declared_service(self, route: LibraryUse, caller: Component, target: Component | None) -> DeclaredLink | None:
-        """Return the declared call that a client makes, or None. `target` is the component at its address."""
+        """Return the declared call that a client makes, or None. `target` is the component at its address.
+
+        The call is matched by `target`, or else by host, or else by the name of the client or of its address variable.
+        """
         calls = links_from(caller, "calls", self._draft)
         if target is None and caller.section != "jobs":
             # A call that the files show without its address gets the same settings, whether or not it is declared.
@@ -207,12 +225,14 @@ class Targets:
         if len(technologies) > 1 or (address is not None and address.is_known):
             return None
         servers = self.needed_by(worker, technologies)
-        if not servers and (address is not None or use.application.environment.hidden != "nothing"):
+        may_have_secret_address = address is not None or use.application.environment.hidden != "nothing"
+        if not servers and may_have_secret_address:
             servers = [
                 component
                 for component in self._draft
                 if component.stated("technology") and self.speaks(component, technologies)
             ]
+        # A server that is named as a cache isn't assumed to hold jobs.
         return servers[0] if len(servers) == 1 and "cache" not in servers[0].name else None
 
     def _addresses_of(self, store: Component, application: Application) -> Iterator[Value]:
@@ -250,7 +270,7 @@ class Targets:
         if store := self._store_by_folder.get(use.application.source.folder):
             return store
         stores = self._unclaimed_stores(technologies)
-        return stores[0] if len(stores) == 1 and stores[0].name not in self._needed else None
+        return stores[0] if len(stores) == 1 and stores[0].name not in self._names_in_use else None
 
     def _unclaimed_stores(self, technologies: set[str]) -> list[Component]:
         """Return the compatible datastores that aren't yet assigned to an application folder."""
@@ -260,7 +280,8 @@ class Targets:
 
     def remember(self, use: LibraryUse, store: Component) -> None:
         """Record a store as the database of all workloads from the application's folder."""
-        if use.application.source is not None and not use.library.stores:
+        is_orm_or_pool = not use.library.stores  # a client for one technology, such as Redis, lists it
+        if use.application.source is not None and is_orm_or_pool:
             self._store_by_folder.setdefault(use.application.source.folder, store)
 
 
@@ -299,3 +320,11 @@ def _technologies(use: LibraryUse, settings: LibraryValues) -> set[str]:
         return {str(configured.value)} & _RELATIONAL
     drivers = languages()[use.library.language].drivers
     return {name for name, packages in drivers.items() if code is not None and code.package(packages)}
+
+
+def _has_main_database(use: LibraryUse, addresses: Iterable[Value]) -> bool:
+    """Return whether an ORM or pool outside a serverless function has a database URL, possibly a secret one."""
+    has_url = any(not address.is_known or "://" in address.text for address in addresses)
+    has_hidden_variables = use.application.environment.hidden != "nothing"
+    works_with_any_driver = use.library.stores == ()
+    return works_with_any_driver and (has_url or has_hidden_variables) and not use.application.program.is_function

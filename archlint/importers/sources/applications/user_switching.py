@@ -30,6 +30,7 @@ class _Switcher:
 
     @property
     def starts_a_shell(self) -> bool:
+        """Return whether the program runs its command through a shell, which an option such as `su -c` shows."""
         return not self.options_with_value.isdisjoint(_SCRIPT_OPTIONS)
 
 
@@ -46,6 +47,7 @@ class _Arguments:
 
 @cache
 def _switchers() -> dict[str, _Switcher]:
+    """Return the command-line syntax of each program that switches users, such as `su`. In the table, `-` is empty."""
     switchers: dict[str, _Switcher] = {}
     for programs, operands, *option_lists in rows_of("user_switchers.tsv"):
         options = (frozenset(names.split()) - {"-"} for names in option_lists)
@@ -104,7 +106,8 @@ def _inner_words(arguments: _Arguments, switcher: _Switcher) -> tuple[Value, ...
     # `runuser -u` has no user operand, and starts no shell.
     if arguments.option(_USER_OPTIONS) is not None:
         return arguments.operands
-    words = arguments.operands[switcher.operands :]
+    own_operand_count = switcher.operands  # such as the user name
+    words = arguments.operands[own_operand_count:]
     if not switcher.starts_a_shell:
         return words
     shell = arguments.option(_SHELL_OPTIONS)
@@ -116,12 +119,14 @@ def _inner_words(arguments: _Arguments, switcher: _Switcher) -> tuple[Value, ...
     if shell is not None and (script is None or program_name([shell]) in word_set("shell")):
         return (shell, *words)
     # The user's login shell is unknown. Assume Bash, so that no blocked stop signal is reported.
-    return (by_shell(words[0])[0], *words)
+    bash, *_ = by_shell(words[0])
+    return (bash, *words)
 
 
 def _passed_environment(environment: Environment, arguments: _Arguments, switcher: _Switcher) -> Environment:
-    """Return the environment of the inner command."""
-    is_cleared = not switcher.clearing_options.isdisjoint((_ALWAYS, *arguments.options))
+    """Return the environment that a program such as `su` or `sudo` passes on to its command."""
+    always_clears = _ALWAYS in switcher.clearing_options
+    is_cleared = always_clears or not switcher.clearing_options.isdisjoint(arguments.options)
     preserve_option = arguments.option(_KEPT_VARIABLES_OPTIONS)
     kept_names = preserve_option.text.split(",") if preserve_option is not None and preserve_option.text else []
     keeps_all = not kept_names and not switcher.keeping_options.isdisjoint(arguments.options)

@@ -29,7 +29,7 @@ _ADDRESS = re.compile(r"http|dns:|[\w.-]{1,200}:\d{2,5}$")
 _ADDRESS_VARIABLE = re.compile(r"\b[A-Z][A-Z0-9_]{0,80}_(?:URL|URI|ENDPOINT)\b")
 _QUOTED = re.compile(r"""["']([^"'\n]{1,200})["']""")
 _TYPED_CLIENT = re.compile(r"AddHttpClient<(?:[\w.]{1,120}, ?)?(\w{1,120})>")
-_CLIENT = re.compile("AddHttpClient")
+_DOTNET_CLIENT = re.compile("AddHttpClient")
 _MAX_CLIENTS = 20
 
 
@@ -38,18 +38,24 @@ def uses_of(application: Application) -> Iterator[LibraryUse]:
     code = application.code
     for language in languages().values():
         for library in language.libraries:
-            is_possible = code is not None and (code.language == language.name or not language.sources)
-            is_possible = is_possible or bool(library.commands)
+            is_language_neutral = not language.sources
+            fits_code = code is not None and (code.language == language.name or is_language_neutral)
+            # A library with a start command can be recognised without any code.
+            is_possible = fits_code or bool(library.commands)
             if is_possible and (origin := _evidence_of_use(application, library)) is not None:
                 yield LibraryUse(application, library, origin, _library_version(application, library))
 
 
 def _evidence_of_use(application: Application, library: Library) -> Origin | None:
-    """Return the place that shows that the application uses the library, or None if it does not use it."""
+    """Return the place that shows that the application uses the library, or None if it does not use it.
+
+    Each kind of sign that the library lists must be present: a start command, a package, and a keyword in the source.
+    """
     code = application.code
     words = application.words
     package = code.package(library.packages) if code else None
-    if code is not None and code.package(library.unless):
+    replacing_packages = library.unless
+    if code is not None and code.package(replacing_packages):
         return None
     if library.commands and not any(starts(words, command) for command in library.commands):
         # The command doesn't start it, but the base image may.
@@ -59,13 +65,13 @@ def _evidence_of_use(application: Application, library: Library) -> Origin | Non
     is_the_program = fnmatchcase(program_name(words), f"{library.id}*")
     if library.packages and package is None and not is_the_program:
         return None
-    texts = code.having(library.used) if code and library.used else []
-    if library.used and not texts:
-        return None
-    if texts:
-        word = next(word for word in library.used if word in texts[0].code)
-        offset = texts[0].code.find(word)
-        return texts[0].origin(offset, offset + len(word.rstrip("({")))
+    if keywords := library.used:
+        files = code.having(keywords) if code else []
+        if not files:
+            return None
+        keyword = next(keyword for keyword in keywords if keyword in files[0].code)
+        offset = files[0].code.find(keyword)
+        return files[0].origin(offset, offset + len(keyword.rstrip("({")))
     return words[0].origin if library.commands or package is None else package.origin
 
 
@@ -123,17 +129,23 @@ def _clients_in_code(use: LibraryUse) -> Iterator[LibraryUse]:
             client = replace(use, origin=text.origin(match.start(), match.start() + len(word.rstrip("({"))))
             # In .NET, a handler inside `ConfigureHttpClientDefaults` applies to every client.
             is_for_all = "ConfigureHttpClientDefaults" in text.code[max(0, match.start() - 600) : match.start()]
-            for client_text, offset in _clients_of_dotnet(code) if is_for_all else [(text, match.start())]:
-                statement_start = client_text.code.rfind(";", 0, offset) + 1
-                client_classes = _TYPED_CLIENT.findall(client_text.code, statement_start, offset + 200)
-                sources = (text, client_text, *code.having(f"class {name}" for name in client_classes[:1]))
+            places = _clients_of_dotnet(code) if is_for_all else [(text, match.start())]
+            for client_text, offset in places:
+                sources = (text, client_text, *_typed_client_files(code, client_text, offset))
                 yield from _client_with_addresses(replace(client, sources=sources), client_text, offset)
+
+
+def _typed_client_files(code: Code, text: Text, offset: int) -> list[Text]:
+    """Return the files that define `Name` if the statement at an offset has .NET's `AddHttpClient<Name>`."""
+    statement_start = text.code.rfind(";", 0, offset) + 1
+    class_names = _TYPED_CLIENT.findall(text.code, statement_start, offset + 200)
+    return code.having([f"class {class_names[0]}"]) if class_names else []
 
 
 def _clients_of_dotnet(code: Code) -> list[tuple[Text, int]]:
     """Return the file and offset of each `AddHttpClient` in the code."""
     texts = code.having(("AddHttpClient",))
-    return [(text, match.start()) for text in texts for match in _CLIENT.finditer(text.code)]
+    return [(text, match.start()) for text in texts for match in _DOTNET_CLIENT.finditer(text.code)]
 
 
 def _client_with_addresses(client: LibraryUse, text: Text, offset: int) -> Iterator[LibraryUse]:
@@ -150,13 +162,17 @@ def _client_with_addresses(client: LibraryUse, text: Text, offset: int) -> Itera
     in_file = _addresses_in(text, 0, len(text.code), client)
     # The address of another .NET client in the file does not belong to this client.
     if not in_statement and any(
-        addresses_in_statement(other.start()) for other in islice(_CLIENT.finditer(text.code), _MAX_CLIENTS)
+        addresses_in_statement(other.start()) for other in islice(_DOTNET_CLIENT.finditer(text.code), _MAX_CLIENTS)
     ):
         return
-    for name, address in in_statement or (in_file if len(in_file) == 1 else ()):
+    addresses = in_statement
+    if not in_statement and len(in_file) == 1:
+        addresses = in_file
+    for name, address in addresses:
         yield replace(client, name=name, address=address)
     if not in_file and not _ADDRESS_VARIABLE.search(text.code):
-        yield replace(client, name=_client_name_from_path((client.sources or (text,))[-1].name))
+        client_file = client.sources[-1] if client.sources else text
+        yield replace(client, name=_client_name_from_path(client_file.name))
 
 
 def _client_name_from_path(path: str) -> str:
@@ -177,14 +193,17 @@ def _addresses_in(text: Text, start: int, end: int, use: LibraryUse) -> list[tup
     from_variables = [
         (name, value) for name, value in variables if _ADDRESS.match(value.text) and _mentions_variable(code, name)
     ]
-    literals = (match for match in _QUOTED.finditer(text.code, start, end) if match[1].startswith("http"))
-    known = [*from_variables, *(("", Value(match[1], text.origin(match.start()))) for match in literals)]
-    hidden = (
-        name
-        for name in _ADDRESS_VARIABLE.findall(code)
-        if name in environment.variables or environment.hidden != "nothing"
-    )
-    return known or [(name, use.unknown) for name in dict.fromkeys(hidden)]
+    literals = []
+    for quoted in _QUOTED.finditer(text.code, start, end):
+        content = quoted[1]
+        if content.startswith("http"):
+            literals.append(("", Value(content, text.origin(quoted.start()))))
+    if from_variables or literals:
+        return [*from_variables, *literals]
+
+    has_hidden_variables = environment.hidden != "nothing"
+    names = dict.fromkeys(_ADDRESS_VARIABLE.findall(code))
+    return [(name, use.unknown) for name in names if name in environment.variables or has_hidden_variables]
 
 
 def _mentions_variable(code: str, variable: str) -> bool:
@@ -216,26 +235,28 @@ def _grpc_clients(use: LibraryUse) -> Iterator[LibraryUse]:
 def topics_of(use: LibraryUse) -> Iterator[Value]:
     """Yield the topic names that the code passes to the library's subscribe calls."""
     application = use.application
-    if application.code:
-        for text in application.code.having(use.library.used):
-            for word in use.library.subscribes:
-                for match in re.finditer(rf"(?<!\w){re.escape(word)}\s{{0,4}}\(", text.code):
-                    arguments = text.code[match.end() : expression_end(text.code, match.end(), "")]
-                    for name in _topic_names(use, text, arguments, is_annotation=word.startswith("@")):
-                        value = Value(name, text.origin(match.start(), match.start() + len(word)))
-                        yield (
-                            spring.fill_properties(value, properties_of(application)) if word.startswith("@") else value
-                        )
+    if application.code is None:
+        return
+    for text in application.code.having(use.library.used):
+        for function in use.library.subscribes:
+            is_annotation = function.startswith("@")  # its topics may be Spring `${properties}`
+            for call in re.finditer(rf"(?<!\w){re.escape(function)}\s{{0,4}}\(", text.code):
+                arguments = text.code[call.end() : expression_end(text.code, call.end(), stops="")]
+                for name in _topic_names(use, text, arguments, is_annotation=is_annotation):
+                    topic = Value(name, text.origin(call.start(), call.start() + len(function)))
+                    yield spring.fill_properties(topic, properties_of(application)) if is_annotation else topic
 
 
 def _topic_names(use: LibraryUse, text: Text, arguments: str, *, is_annotation: bool) -> list[str]:
     """Return the topics in the arguments of a subscribe call: in its `topic` key, or else its first argument."""
+    # Annotations and object literals, such as `{ topic: "orders" }`, name their arguments.
     has_keys = is_annotation or re.match(r"\s*[\w.]*\{", arguments)
     start = max(0, arguments.lower().find("topic")) if has_keys else 0
     argument = arguments[start : expression_end(arguments, start)]
     is_computed = "env" in argument.lower() or "+" in argument
     if not is_computed and (literals := _QUOTED.findall(argument)):
         return literals
+    # Reduce `topics = {A, B}`, `[]string{A, B}` or `List.of(A, B)` to a list that can be evaluated.
     as_list = _AROUND_TOPICS.sub("", argument).replace("{", "[").replace("}", "]")
     return evaluate_in_file(use, text, as_list).text.split()
 

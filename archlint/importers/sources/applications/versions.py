@@ -75,16 +75,21 @@ def state_version(store: Component, program: Program, repository: Repository) ->
     Set nothing if those images disagree.
     """
     slug = store.stated("technology")
-    if not slug or "@" in str(slug) or of_image(program.image) is not None:
+    has_version = "@" in str(slug)
+    if not slug or has_version:
+        return
+    if of_image(program.image) is not None:  # its own image is recognised, so no other is consulted
         return
     # The root folder is not searched: it also has the images of other components.
     steps = posixpath.dirname(repository.path_of(program.origin.file)).split("/")
-    for folder in ["/".join(steps[:end]) for end in range(len(steps), 0, -1)][:_LEVELS]:
+    folders_upwards = ["/".join(steps[:end]) for end in range(len(steps), 0, -1)]
+    for folder in folders_upwards[:_LEVELS]:
         image_kinds = ((of_image(image), origin) for image, origin in _images_in_folder(folder, repository))
         versions = {kind.technology: origin for kind, origin in image_kinds if kind and kind.slug == slug}
         if len(versions) == 1:
             store.retract("technology")
-            store.state("technology", *versions.popitem())
+            versioned_technology, image_origin = versions.popitem()
+            store.state("technology", versioned_technology, image_origin)
             return
         if versions:
             return
@@ -94,10 +99,11 @@ def _images_in_folder(folder: str, repository: Repository) -> Iterator[tuple[str
     """Yield the images that the folder's Dockerfiles are based on or its Helm values name, with their origins."""
     for path in repository.files_in(folder):
         name = posixpath.basename(path)
+        # Skip files for other environments, such as `values-dev.yaml`.
         if read_path(name).label and not repository.wanted.matches(name):
             continue
         if name == "Dockerfile":
-            image = read_image(FileText(repository, path), None, {})
+            image = read_image(FileText(repository, path), target=None, build_arguments={})
             if image.base_line is not None:
                 yield image.base, image.base_line.origin
         elif fnmatchcase(name, "*values*.y*ml"):

@@ -73,7 +73,9 @@ def _sns_topic_facts(binding: Part) -> Iterator[Fact]:
 def _pubsub_topic_facts(binding: Part) -> Iterator[Fact]:
     part = binding["messageRetentionDuration"]
     text = part.text() or ""
-    yield "retention", duration(int(text[:-1])) if text[:-1].isdecimal() and text.endswith("s") else None, part.origin
+    seconds = text.removesuffix("s")
+    is_valid = text.endswith("s") and seconds.isdecimal()  # such as `86400s`
+    yield "retention", duration(int(seconds)) if is_valid else None, part.origin
 
 
 def _pulsar_topic_facts(binding: Part) -> Iterator[Fact]:

@@ -33,7 +33,7 @@ class Brokers:
     def __init__(self, draft: Draft) -> None:
         self._draft = draft
         self._by_host: dict[str, BrokerServers] = {}
-        self._unplaced: dict[str, BrokerServers] = {}
+        self._hostless_by_family: dict[str, BrokerServers] = {}
         self._taken: dict[str, BrokerServers] = {}
 
     def collect(self, server: Server) -> None:
@@ -43,7 +43,7 @@ class Brokers:
         for host in server.hosts:
             self._by_host[host] = group
         if not server.hosts:
-            self._unplaced.setdefault(server.family, group)
+            self._hostless_by_family.setdefault(server.family, group)
 
     def component(self, server: Server) -> Component:
         """Return the broker of a server, and add it to the draft on first use."""
@@ -76,7 +76,7 @@ class Brokers:
         if server.hosts:
             return self._by_host[server.hosts[0]]
         # A server without a host is assumed to be the only broker of its protocol.
-        return self._only_group_of_family(server.family) or self._unplaced.setdefault(
+        return self._only_group_of_family(server.family) or self._hostless_by_family.setdefault(
             server.family, BrokerServers([server])
         )
 
@@ -118,7 +118,9 @@ class Brokers:
 def topic_name(address: str) -> str:
     """Turn an address into a name: `streetlight/{id}` becomes `streetlight-id`."""
     address = without_credentials(address)
-    plain = _PARAMETER.sub(r"\1", re.sub(r"^[^/:]+:/*", "", address) if "://" in address else address)
+    without_scheme = re.sub(r"^[^/:]+:/*", "", address) if "://" in address else address
+    plain = _PARAMETER.sub(r"\1", without_scheme)
+    # MQTT and AMQP wildcards become words.
     return as_name(plain.replace("#", "all").replace("*", "any").replace("+", "any")) or "root"
 
 

@@ -78,6 +78,7 @@ class _Version2Reader:
             part = self._references.resolve(entry)
             channel = Channel(address, address, part, self._servers_of_channel(part))
             self._document.channels.append(channel)
+            # Version 2 takes the client's view: `subscribe` means that the application sends.
             for word, sends in (("publish", False), ("subscribe", True)):
                 operation = self._references.resolve(part[word])
                 if operation.is_mapping:
@@ -114,6 +115,7 @@ class _Version3Reader:
             if action in ("send", "receive"):
                 self._add_operation(action == "send", operation, operation["channel"])
                 reply = self._references.resolve(operation["reply"])
+                # A reply goes the other way, so the receiver of the request sends it.
                 self._add_operation(action == "receive", reply, reply["channel"], is_reply=True)
 
     def _get_or_add_channel(self, key: str, part: Part) -> Channel:

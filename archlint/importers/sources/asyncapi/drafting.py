@@ -93,12 +93,12 @@ class AsyncApiDrafter:
         protocols = [*(name for name, _ in bindings.items()), *protocols]
         for protocol in protocols:
             if protocol in FAMILIES:
-                return [Server("", FAMILIES[protocol], (), channel.part)]
+                return [Server(key="", protocol=FAMILIES[protocol], hosts=(), part=channel.part)]
         if protocols and DIRECT.issuperset(protocols):
             return []
         if not channel.address or channel.address.startswith("/"):  # a URL path, not a topic
             return []
-        return [Server("", "", (), channel.part)]
+        return [Server(key="", protocol="", hosts=(), part=channel.part)]
 
     def _binding_protocols(self, operation: Operation) -> Iterator[str]:
         """Yield the protocols for which an operation or its messages have bindings."""
@@ -144,12 +144,17 @@ class AsyncApiDrafter:
             self._state_message_key(message, server, topic)
         for binding in bindings:
             if (fact := delivery(server.family, binding)) is not None:
-                self._deliveries.setdefault(reference, (topic, []))[1].append(fact)
+                _, guarantees = self._deliveries.setdefault(reference, (topic, []))
+                guarantees.append(fact)
         if operation.sends:
             component.item("publishes", reference, origin)
             self._draft_exchange_route(operation.channel, component, server)
             return
         consumed = component.item("consumes", reference, origin)
+        self._state_consumer(consumed, operation, bindings, server)
+
+    def _state_consumer(self, consumed: Statement, operation: Operation, bindings: list[Part], server: Server) -> None:
+        """Set a consumer's fields, each from the first binding that has it, and its dead-letter queue."""
         channel = self._binding_for_server(self._references.resolve(operation.channel.part["bindings"], "note"), server)
         facts: dict[str, Fact] = {}
         # If the operation has no binding, pass an absent part so that the channel's binding is still read.
@@ -162,7 +167,8 @@ class AsyncApiDrafter:
             consumed.state(*fact)
         name, origin = dead_letter(server.family, channel)
         if name is not None:
-            consumed.state("dead_letter", self._brokers.topic(server, name, origin)[0], origin)
+            reference, _ = self._brokers.topic(server, name, origin)
+            consumed.state("dead_letter", reference, origin)
 
     def _draft_exchange_route(self, channel: Channel, component: Component, server: Server) -> None:
         """If the channel is an AMQP exchange that routes to another channel, add a publish to that channel too."""
@@ -170,7 +176,8 @@ class AsyncApiDrafter:
         if server.family == "amqp" and (target := binding["channel"]):
             part = self._references.resolve(target, "note")
             if topic := self._draft_topic(server, Channel("", part["address"].text(), part, channel.servers)):
-                component.item("publishes", topic[0], target.origin.noted("routed by the exchange"))
+                reference, _ = topic
+                component.item("publishes", reference, target.origin.noted("routed by the exchange"))
 
     def _state_message_key(self, message: Part, server: Server, topic: Statement) -> None:
         """Set the key of a Kafka topic from the bindings of a message, unless the topic has a key."""

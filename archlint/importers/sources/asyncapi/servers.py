@@ -142,8 +142,11 @@ def _variable_default(name: str, variables: Mapping[str, Part]) -> str:
 
 def _hosts_in_address(address: str) -> tuple[str, ...]:
     """Return the sorted host names in an address, without credentials, ports and path."""
-    hosts = address.split("/")[0].rpartition("@")[2].split(",")
-    return tuple(sorted({host for entry in hosts if (host := re.sub(r":[^:\]]*$", "", entry.strip()).lower())}))
+    authority, _, _path = address.partition("/")
+    _credentials, _, host_list = authority.rpartition("@")
+    port_pattern = r":[^:\]]*$"  # doesn't match inside an IPv6 address such as `[::1]`
+    hosts = {re.sub(port_pattern, "", entry.strip()).lower() for entry in host_list.split(",")}
+    return tuple(sorted(hosts - {""}))
 
 
 def production_servers(servers: Sequence[Server]) -> Iterator[Server]:

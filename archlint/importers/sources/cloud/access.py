@@ -86,7 +86,9 @@ def relate_by_policies(cloud: Cloud) -> None:
     ]
     roles = {workload.id: _roles_of(workload, cloud) for workload, _ in workloads}
     known_names = {workload.id: _names_known_to(workload, component, cloud) for workload, component in workloads}
-    claimed = {(role.id, name) for id, roles_held in roles.items() for role in roles_held for name in known_names[id]}
+    named_by_a_holder: set[tuple[str, str]] = set()
+    for workload_id, roles_held in roles.items():
+        named_by_a_holder.update((role.id, name) for role in roles_held for name in known_names[workload_id])
     holder_counts = Counter(role.id for roles_held in roles.values() for role in roles_held)
 
     def is_grant_for(resource: Resource, role: Resource, target: Resource) -> bool:
@@ -94,7 +96,9 @@ def relate_by_policies(cloud: Cloud) -> None:
         # A shared role has the permissions of all its holders. If some name the target, only they use it.
         name = target.component.name if target.component else None
         is_ambiguous = is_topic(target) and holder_counts[role.id] >= _MANY_HOLDERS
-        return name in known_names[resource.id] or not (is_ambiguous or (role.id, name) in claimed)
+        if name in known_names[resource.id]:
+            return True
+        return not is_ambiguous and (role.id, name) not in named_by_a_holder
 
     for resource, component in workloads:
         allowed = [
@@ -109,10 +113,17 @@ def relate_by_policies(cloud: Cloud) -> None:
                 for target in _targets_of_grant(grant, cloud)
                 if is_grant_for(resource, role, target)
             ]
-        for grant, target in _merge_grants(allowed):
-            if target.component is not None and target is not resource:
-                _add_edge_for_actions(component, target, target.component, grant, cloud)
+        _add_allowed_edges(resource, component, allowed, cloud)
         _mark_unconfirmed_edges(component, known_names[resource.id])
+
+
+def _add_allowed_edges(
+    resource: Resource, component: Component, allowed: list[tuple[Grant, Resource]], cloud: Cloud
+) -> None:
+    """Add the edges from a workload to each other component that its grants allow it to use."""
+    for grant, target in _merge_grants(allowed):
+        if target.component is not None and target is not resource:
+            _add_edge_for_actions(component, target, target.component, grant, cloud)
 
 
 def _mark_unconfirmed_edges(component: Component, confirmed: set[str]) -> None:
@@ -155,10 +166,13 @@ def _route_by_roles(grants: dict[str, list[Grant]], cloud: Cloud) -> None:
     """Route each gateway that has no known target to the resources that the roles of its integrations may use."""
     # An integration may leave its target to each request. Then only its role names the target.
     for api, integration in cloud.integrations:
-        roles = cloud.reached(integration, "aws_iam_role") if api.id not in cloud.leads else []
-        for grant in (grant for role in roles for grant in grants.get(role.id, ())):
-            for target, _ in cloud.components(grant.on):
-                cloud.lead(api, target, grant.origin)
+        has_known_target = api.id in cloud.leads
+        if has_known_target:
+            continue
+        for role in cloud.reached(integration, "aws_iam_role"):
+            for grant in grants.get(role.id, ()):
+                for target, _ in cloud.components(grant.on):
+                    cloud.lead(api, target, grant.origin)
 
 
 def _roles_of(resource: Resource, cloud: Cloud) -> list[Resource]:
@@ -231,6 +245,7 @@ def _grants_of_sam_policies(policies: Value) -> Iterator[Grant]:
         for name, parameters in policy.items():
             if name in SAM_POLICIES:
                 type, *actions = SAM_POLICIES[name]
+                # A template's first parameter, such as `TableName`, names the resource.
                 for _, parameter in list(parameters.items())[:1]:
                     yield Grant(tuple(actions), parameter, type)
 
@@ -254,8 +269,10 @@ def _add_edge_for_actions(
     """Add the publish, consume, call or dependency on `target` that the actions of the grant imply."""
     actions = grant.actions
     origin = grant.origin
-    if (is_topic(target) and target.id not in cloud.dead_letters) or _has_action(actions, _PUBLISHES):
-        if _has_action(actions, _PUBLISHES) and is_topic(target) and component.section in ("services", "jobs"):
+    is_regular_topic = is_topic(target) and target.id not in cloud.dead_letters
+    may_publish = _has_action(actions, _PUBLISHES)
+    if is_regular_topic or may_publish:
+        if may_publish and is_topic(target) and component.section in ("services", "jobs"):
             component.item("publishes", topic_of(target), origin)
         if _has_action(actions, _CONSUMES):
             _add_consume(component, target, callee, origin, cloud)
@@ -306,6 +323,7 @@ def _access_of_grant(holder: Component, grant: Grant, cloud: Cloud) -> str | Non
     reads = _has_action(grant.actions, _READS)
     if not _has_action(grant.actions, _WRITES):
         return "read" if reads else None
+    # A role with many holders doesn't show which of them writes.
     if grant.is_shared:
         return None
     # With both permissions, it is unknown how many requests write. A scheduled job has a single task, so its reads
@@ -327,32 +345,40 @@ def relate_by_settings(cloud: Cloud) -> None:
         component = resource.component
         if component is None or component.section not in ("services", "jobs"):
             continue
-        # One block may make a secret for each service, and each names its own.
-        secret_origins = {value.origin for value in _secret_values(resource, cloud)}
-        for value in setting_values(resource, cloud):
-            named = _resources_named_in(value, cloud)
-            if _call_alternatives(component, named, value):
-                continue
-            for target in named:
-                if target.component is not None and target.component is not component:
-                    if value.origin not in secret_origins:
-                        component.given_address(target.component.name, value.origin)
-                    add_edge_if_missing(component, target, target.component, value.origin, cloud)
+        _add_edges_from_settings(resource, component, cloud)
         for script in _start_scripts(resource, cloud):
             for target in _targets_in_script(script, cloud):
                 if target.component is not None and target.component is not component:
                     add_edge_if_missing(component, target, target.component, script.origin, cloud)
 
 
-def _call_alternatives(component: Component, named: list[Resource], value: Value) -> bool:
+def _add_edges_from_settings(resource: Resource, component: Component, cloud: Cloud) -> None:
+    """Add an edge to each other component that a workload's variables and secrets name."""
+    secret_origins = {value.origin for value in _secret_values(resource, cloud)}
+    for value in setting_values(resource, cloud):
+        named = _resources_named_in(value, cloud)
+        if _add_failover_call(component, named, value):
+            continue
+        for target in named:
+            if target.component is None or target.component is component:
+                continue
+            # Where an address is set shows whether services share it. That doesn't hold for secrets, because one
+            # block may make a separate secret for each service.
+            if value.origin not in secret_origins:
+                component.given_address(target.component.name, value.origin)
+            add_edge_if_missing(component, target, target.component, value.origin, cloud)
+
+
+def _add_failover_call(component: Component, named: list[Resource], value: Value) -> bool:
     """Add a call with a fallback for a variable that lists several EC2 instances; return whether it lists them.
 
     The call goes to the first instance, and the second is its fallback. No call is added if there already is an edge to
     one of the instances.
     """
     machines = [target.component.name for target in named if target.component and target.type == "aws_instance"]
-    is_variable = not value.part.is_mapping and value.part.name != "container_definitions"
-    if not is_variable or len(machines) < max(2, len(named)) or component.name in machines:
+    is_single_variable = not value.part.is_mapping and value.part.name != "container_definitions"
+    lists_only_machines = len(machines) >= 2 and len(machines) == len(named)
+    if not is_single_variable or not lists_only_machines or component.name in machines:
         return False
     if edge_targets(component).isdisjoint(machines):
         component.call(machines[0], value.origin, fallback={"use": "alternate", "to": machines[1]})
@@ -454,7 +480,11 @@ def _variable_values(variables: Value) -> Iterator[Value]:
     The whole environment is yielded too if it is not a mapping, or has references of its own.
     """
     # For a mapping, look up a key that can't exist. That gives an absent value, or an unknown one if keys are hidden.
-    yield variables if not variables.part.is_mapping else Value(variables.part["\0"], variables.known)
+    if variables.part.is_mapping:
+        hidden_entries = variables.part["\0"]
+        yield Value(hidden_entries, variables.known)
+    else:
+        yield variables
     if not isinstance(variables.part.value, dict):
         return
     for name, value in variables.items():

@@ -42,6 +42,7 @@ def monitoring_of(cloud: Cloud) -> Monitoring[Resource] | None:
     if not (alarms := list(cloud.of(*ALARMS))):
         return None
     filters = _log_filter_metrics(cloud)
+    # A dead-letter queue is unconsumed if only resources that can't read from it refer to it.
     users = (other for other in cloud if not other.type.startswith((*ONLY_NAME_QUEUES, "aws_sns_topic_subscription")))
     unconsumed_ids = cloud.dead_letters - {id for other in users for id in other.body.targets()}
     return Monitoring(
@@ -92,16 +93,9 @@ def _series_of(resource: Resource, filters: Mapping[str, list[Value]], cloud: Cl
         # Skip arithmetic on other queries. A search or an unknown expression may read metrics itself.
         if query.get("expression") and not re.search(r"SELECT|SEARCH", query.get("expression").template() or "SELECT"):
             continue
-        stat = query.get("metric", "metric_stat").block() or query
-        metric = stat.get("metric") or stat
-        values = {
-            "metric": metric.get("metric_name"),
-            "unit": stat.get("unit"),
-            "statistic": stat.get("stat", "statistic", "extended_statistic"),
-            "threshold": resource.get("threshold"),
-            "dimensions": metric.get("dimensions"),
-        }
-        key = _metric_key(metric.get("namespace"), values["metric"])
+        values = _metric_values(query, resource)
+        namespace = values.pop("namespace")
+        key = _metric_key(namespace, values["metric"])
         dimensions = None if queries.is_hidden or query.get("expression") else _dimensions(values["dimensions"])
         facts: dict[str, object] = {
             "metric": re.sub(r"\$\{[^{}]*\}", "*", key),
@@ -110,17 +104,33 @@ def _series_of(resource: Resource, filters: Mapping[str, list[Value]], cloud: Cl
             "fires": _COMPARISONS.get(resource.get("comparison_operator").text() or ""),
             "threshold": None if is_computed else _non_negative(values["threshold"].number()),
         }
-        known_dimensions = dimensions or {}
-        watched = {
-            name: _find_resource(known_dimensions[name], type, cloud)
-            for name, type in _WATCHED.items()
-            if name in known_dimensions
-        }
+        watched = _watched_resources(dimensions or {}, cloud)
         if dimensions is not None and resource.is_complete:
             facts |= _facts_from_resources(key, dimensions, watched, cloud)
         yield Series(
             spec_of("AlarmSpec", facts | _facts_from_log_filters(filters.get(key, []))), values, dimensions, watched
         )
+
+
+def _metric_values(query: Value, alarm: Resource) -> dict[str, Value]:
+    """Return the attributes of one metric of an alarm, however deeply Terraform or CloudFormation nests them."""
+    stat = query.get("metric", "metric_stat").block() or query
+    metric = stat.get("metric") or stat
+    return {
+        "metric": metric.get("metric_name"),
+        "unit": stat.get("unit"),
+        "statistic": stat.get("stat", "statistic", "extended_statistic"),
+        "threshold": alarm.get("threshold"),
+        "dimensions": metric.get("dimensions"),
+        "namespace": metric.get("namespace"),
+    }
+
+
+def _watched_resources(dimensions: Mapping[str, Value], cloud: Cloud) -> dict[str, Resource | None]:
+    """Return the queue or database that each dimension such as `QueueName` names, or None where it isn't found."""
+    return {
+        name: _find_resource(dimensions[name], type, cloud) for name, type in _WATCHED.items() if name in dimensions
+    }
 
 
 def _non_negative(number: float | None) -> float | None:
@@ -181,23 +191,28 @@ def _identifier_form(value: Value, cloud: Cloud) -> str:
             return "unknown"
         return "path" if "/" in text else "name"
     # The value is a reference: `${resource.attribute}`, or `${resource}` for CloudFormation's `Ref`.
-    resource = cloud.resource(match[1])
-    attribute = (match[2] or "id").lower()
-    if attribute.endswith(("arn", "url")):
-        return attribute[-3:]
+    resource_id, written_attribute = match.groups()
+    resource = cloud.resource(resource_id)
+    attribute = (written_attribute or "id").lower()
+    if attribute.endswith("arn"):
+        return "arn"
+    if attribute.endswith("url"):
+        return "url"
     if resource is None or attribute != "id":
         return "unknown"
     if resource.type == "aws_db_instance":  # since version 5 of the AWS provider, `id` is no longer its name
         return "id" if resource.aws_major >= 5 else "unknown"
-    return "arn" if match[2] and resource.type == "aws_ecs_cluster" else _ID_FORMS.get(resource.type, "unknown")
+    if written_attribute and resource.type == "aws_ecs_cluster":  # Terraform's `id` is its ARN, unlike `Ref`
+        return "arn"
+    return _ID_FORMS.get(resource.type, "unknown")
 
 
 def _metric_maximum(metric: str, dimensions: Mapping[str, Value], cloud: Cloud) -> float | None:
     """Return the highest value that a metric can reach by a setting of its resource, such as a timeout, or None."""
-    dimension, type, names, factor = _BOUNDS.get(metric, ("", "", (), 1))
+    dimension, type, setting_names, units_per_second = _BOUNDS.get(metric, ("", "", (), 1))
     resource = _find_resource(dimensions.get(dimension), type, cloud)
-    seconds = resource.get(*names).number() if resource is not None and names else None
-    return _non_negative(seconds * factor) if seconds else None
+    seconds = resource.get(*setting_names).number() if resource is not None and setting_names else None
+    return _non_negative(seconds * units_per_second) if seconds else None
 
 
 def _is_only_redriven(queue: Resource, cloud: Cloud) -> bool:
@@ -205,5 +220,7 @@ def _is_only_redriven(queue: Resource, cloud: Cloud) -> bool:
     # Functions, topics and rules send their dead letters, and CloudWatch counts that. So may any other resource that
     # has the queue's address.
     users = cloud.users_of(queue)
-    is_redriven = any(dead_letter(source, cloud)[0] is queue for source in cloud.of("aws_sqs_queue"))
-    return is_redriven and all(user.type.startswith(ONLY_NAME_QUEUES) for user in users)
+    dead_letter_queues = (dead_letter(source, cloud)[0] for source in cloud.of("aws_sqs_queue"))
+    is_redriven = any(target is queue for target in dead_letter_queues)
+    types_that_never_send = ONLY_NAME_QUEUES
+    return is_redriven and all(user.type.startswith(types_that_never_send) for user in users)

@@ -86,7 +86,7 @@ def _state_function(resource: Resource, component: Component, cloud: Cloud) -> N
     if capacity_provider and not capacity_provider.is_hidden:
         state_tier(component, "managed-instances", capacity_provider.origin)
     provisioned = resource.at("provisioned_concurrency_config").get("provisioned_concurrent_executions")
-    state_count(component, f"{INSTANCES}.min", provisioned, 1)
+    state_count(component, f"{INSTANCES}.min", provisioned, least=1)
     reserved = resource.get("reserved_concurrent_executions")
     limit = reserved.integer()
     if limit is not None and limit >= 0:  # -1 is no limit
@@ -94,7 +94,7 @@ def _state_function(resource: Resource, component: Component, cloud: Cloud) -> N
     for config in cloud.attached(resource, "aws_lambda_provisioned_concurrency_config", "aws_lambda_alias"):
         key = "provisioned_concurrent_executions"
         provisioned = config.get(key) or config.at("provisioned_concurrency_config").get(key)
-        state_count(component, f"{INSTANCES}.min", provisioned, 1)
+        state_count(component, f"{INSTANCES}.min", provisioned, least=1)
     for config in cloud.attached(resource, "aws_lambda_function_event_invoke_config"):
         retries = config.get("maximum_retry_attempts")
         state_setting(component, "MaximumRetryAttempts", retries)
@@ -169,28 +169,7 @@ def _state_workflow(resource: Resource, component: Component, cloud: Cloud) -> N
 
 def _state_ecs_service(resource: Resource, component: Component, cloud: Cloud) -> None:
     """Set the task count, autoscaling, zones, containers and rollout of an ECS service."""
-    targets = cloud.attached(resource, "aws_appautoscaling_target")
-    if resource.is_complete and not cloud.attached(resource, "aws_appautoscaling_policy"):
-        targets = [
-            target for target in targets if not _leaves_count_fixed(target, resource.get("desired_count"), cloud)
-        ]
-    for target in filter(lambda target: target.is_counted, targets):
-        state_bounds(component, target.get("min_capacity"), target.get("max_capacity"))
-        _state_autoscaling(component, cloud.attached(target, "aws_appautoscaling_policy"))
-    # Where Terraform ignores the task definition, another tool deploys, and leaves the count as it is.
-    deploy_resets_count = resource.ignored is not None and _DEPLOY_ATTRIBUTES.isdisjoint(resource.ignored)
-    if (
-        deploy_resets_count
-        and component.stated(f"{INSTANCES}.max")
-        and any(_has_scaling_policy(target, resource, cloud) for target in targets)
-    ):
-        state_count(component, "deploy.replicas", resource.get("desired_count"), 1)
-    if not targets and resource.get("scheduling_strategy").text() != "DAEMON":
-        # An ignored count of 0 is only a placeholder until something else scales the service.
-        is_ignored = not {"desired_count", "all"}.isdisjoint(resource.ignored or ())
-        state_count(component, INSTANCES, resource.get("desired_count"), least=1 if is_ignored else 0)
-        if resource.is_complete and not resource.get("desired_count"):
-            component.state(INSTANCES, 1, resource.origin.noted("no DesiredCount: one task"))
+    _state_ecs_task_count(resource, component, cloud)
     _state_autoscaling(component, cloud.attached(resource, "aws_appautoscaling_policy"))
     if fargate := aws_tasks.fargate_setting(resource, tasks_of(resource, cloud), cloud):
         state_tier(component, "fargate", fargate.origin)
@@ -203,6 +182,35 @@ def _state_ecs_service(resource: Resource, component: Component, cloud: Cloud) -
             state_withdrawn_image(component, image.text(), image.origin)
     aws_tasks.state_rollout(resource, component)
     aws_tasks.state_fargate_spot(resource, component, cloud)
+
+
+def _state_ecs_task_count(service: Resource, component: Component, cloud: Cloud) -> None:
+    """Set the task count of an ECS service: the range of its autoscaling targets, or else its fixed count."""
+    targets = cloud.attached(service, "aws_appautoscaling_target")
+    if service.is_complete and not cloud.attached(service, "aws_appautoscaling_policy"):
+        targets = [target for target in targets if not _leaves_count_fixed(target, service.get("desired_count"), cloud)]
+    if targets:
+        _state_scaled_task_count(service, targets, component, cloud)
+    elif service.get("scheduling_strategy").text() != "DAEMON":
+        # Under Terraform's `ignore_changes`, a count of 0 is a placeholder until something else scales the service.
+        is_ignored = not {"desired_count", "all"}.isdisjoint(service.ignored or ())
+        state_count(component, INSTANCES, service.get("desired_count"), least=1 if is_ignored else 0)
+        if service.is_complete and not service.get("desired_count"):
+            component.state(INSTANCES, 1, service.origin.noted("no DesiredCount: one task"))
+
+
+def _state_scaled_task_count(service: Resource, targets: list[Resource], component: Component, cloud: Cloud) -> None:
+    """Set the bounds and policy of an autoscaled ECS service, and the count to which a deploy resets it."""
+    for target in targets:
+        if target.is_counted:
+            state_bounds(component, target.get("min_capacity"), target.get("max_capacity"))
+            _state_autoscaling(component, cloud.attached(target, "aws_appautoscaling_policy"))
+    # Where Terraform ignores the task definition, another tool deploys, and leaves the count as it is.
+    deploy_resets_count = service.ignored is not None and _DEPLOY_ATTRIBUTES.isdisjoint(service.ignored)
+    if not deploy_resets_count or not component.stated(f"{INSTANCES}.max"):
+        return
+    if any(_has_scaling_policy(target, service, cloud) for target in targets):
+        state_count(component, "deploy.replicas", service.get("desired_count"), least=1)
 
 
 def _has_scaling_policy(target: Resource, service: Resource, cloud: Cloud) -> bool:

@@ -75,7 +75,9 @@ _GETS_VARIABLE = re.compile(
     r"(?:os\.getenv|os\.environ\.get|decouple\.config|env|os\.Getenv)"
     r"|(?:[\w.]{1,200}\.)?env\.(?:str|int|float|bool|db|db_url|url|get_credential)"
 )
-_HELPER = re.compile(r"(?i)(?!.*(?:dur|sec|milli|time))(?:[\w.]{0,80}env\w{0,40}|[\w.]{0,80}config\w{0,9}\.get\w{0,9})")
+_CUSTOM_GETTER = re.compile(
+    r"(?i)(?!.*(?:dur|sec|milli|time))(?:[\w.]{0,80}env\w{0,40}|[\w.]{0,80}config\w{0,9}\.get\w{0,9})"
+)
 """An application's own getter for a variable, such as `getEnvInt("SIZE", 5)`.
 
 Getters of durations are excluded: each has its own unit.
@@ -88,7 +90,7 @@ _COUNTS_CORES = (
     "nprocessors",
     "sched_getaffinity",
 )
-_SECONDS = {
+_SECONDS_PER_UNIT = {
     "time.Millisecond": 0.001, "time.Second": 1, "time.Minute": 60, "time.Hour": 3600, "ofMillis": 0.001,
     "ofSeconds": 1, "ofMinutes": 60, "FromMilliseconds": 0.001, "FromSeconds": 1, "FromMinutes": 60,
     "TimeUnit.MILLISECONDS": 0.001, "TimeUnit.SECONDS": 1, "TimeUnit.MINUTES": 60,
@@ -132,9 +134,12 @@ def parse(text: str, mode: str = "exec") -> Any:
 
 def arithmetic(text: str) -> str:
     """Return the result of a shell's `$((...))` expression as a text, or `UNKNOWN_TEXT`."""
-    # Rewrite it as Python. The core marker becomes `*cpu_count()`, so remove the `*` where no factor precedes it.
-    tree = parse(text.replace(CORES, "*cpu_count()").replace("/", "//").lstrip(" *").replace("* *", "*"), "eval")
-    return Evaluator(Environment(), None).of(tree.body).text if tree else UNKNOWN_TEXT
+    # Rewrite it as Python. The CORES marker stands for `$(nproc)`, and a number directly before it is a factor.
+    expression = text.replace(CORES, "*cpu_count()")
+    expression = expression.replace("/", "//")  # shells divide integers
+    expression = expression.lstrip(" *").replace("* *", "*")  # a marker without a factor has left a stray `*`
+    tree = parse(expression, mode="eval")
+    return Evaluator(Environment(), at=None).of(tree.body).text if tree else UNKNOWN_TEXT
 
 
 class Evaluator:
@@ -148,7 +153,7 @@ class Evaluator:
         self.at = at
         self.names: dict[str, Evaluated] = {}
 
-    def of_other(self, text: str) -> Evaluated:
+    def of_source_text(self, text: str) -> Evaluated:
         """Evaluate an expression of Ruby, JavaScript, Go, Java or C#."""
         text = text[:_MAX_LENGTH]
         for pattern, replacement in _AS_PYTHON:
@@ -175,8 +180,8 @@ class Evaluator:
     def member(self, owner: Name, name: str) -> Evaluated:
         """Evaluate `owner.name`: as a unit of time, a count of cores, or else a longer dotted name."""
         dotted = f"{owner.dotted}.{name}"
-        if dotted in _SECONDS:
-            return Evaluated(Seconds(_SECONDS[dotted]))
+        if dotted in _SECONDS_PER_UNIT:
+            return Evaluated(Seconds(_SECONDS_PER_UNIT[dotted]))
         return Evaluated(Cores() if name in _COUNTS_CORES else Name(dotted))
 
     def called(self, node: ast.Call) -> str:
@@ -186,19 +191,22 @@ class Evaluator:
             callee = self.of(function).value
             return callee.dotted if isinstance(callee, Name) else getattr(function, "id", "")
         owner = self.of(function.value).value
-        return f"{owner.dotted if isinstance(owner, Name) else getattr(function.value, 'id', '')}.{function.attr}"
+        owner_name = owner.dotted if isinstance(owner, Name) else getattr(function.value, "id", "")
+        return f"{owner_name}.{function.attr}"
 
     def arguments(self, node: ast.Call) -> dict[str, Evaluated] | None:
         """Return a call's evaluated arguments by keyword or position, or None if `**` passes unknown ones."""
-        by_key = {str(index): self._placed(argument, argument) for index, argument in enumerate(node.args)}
+        by_key = {
+            str(index): self._evaluate_with_origin(argument, argument) for index, argument in enumerate(node.args)
+        }
         for keyword in node.keywords:
-            evaluated = self._placed(keyword.value, keyword)
+            evaluated = self._evaluate_with_origin(keyword.value, keyword)
             if keyword.arg is None and not isinstance(evaluated.value, dict):
                 return None
             by_key |= evaluated.value if keyword.arg is None else {keyword.arg: evaluated}
         return by_key
 
-    def _placed(self, node: ast.AST, key: ast.AST) -> Evaluated:
+    def _evaluate_with_origin(self, node: ast.AST, key: ast.AST) -> Evaluated:
         """Evaluate a node, and give the result the origin of `key` if it has none."""
         evaluated = self.of(node)
         return evaluated if evaluated.origin is not None else Evaluated(evaluated.value, self.place(key))
@@ -229,7 +237,7 @@ class Evaluator:
         """Evaluate a dict literal. It is unknown if `**` unpacks something unknown."""
         entries: dict[str, Evaluated] = {}
         for key, value in zip(node.keys, node.values, strict=True):
-            evaluated = self._placed(value, key or value)
+            evaluated = self._evaluate_with_origin(value, key or value)
             if key is None and not isinstance(evaluated.value, dict):
                 return Evaluated()
             entries |= evaluated.value if key is None else {self.of(key).text: evaluated}
@@ -295,23 +303,28 @@ class Evaluator:
 
     def _binop(self, node: ast.BinOp) -> Evaluated:
         """Evaluate arithmetic on numbers, cores and durations, and `+` on texts and lists."""
-        sides = [self.of(node.left), self.of(node.right)]
-        values = [side.value for side in sides]
-        origin = _first_origin(sides)
-        sign = type(node.op)
-        if any(isinstance(value, str) for value in values):
-            return Evaluated((sides[0].text + sides[1].text)[:_MAX_LENGTH], origin) if sign is ast.Add else Evaluated()
-        if sign is ast.Add and isinstance(values[1], list):  # the left list may be a library's, and unknown
-            return Evaluated([*(values[0] if isinstance(values[0], list) else ()), *values[1]], origin)
-        scaled = next((value for value in values if isinstance(value, Cores | Seconds)), None)
+        left = self.of(node.left)
+        right = self.of(node.right)
+        origin = _first_origin([left, right])
+        operation = type(node.op)
+        if isinstance(left.value, str) or isinstance(right.value, str):
+            return Evaluated((left.text + right.text)[:_MAX_LENGTH], origin) if operation is ast.Add else Evaluated()
+        if operation is ast.Add and isinstance(right.value, list):
+            left_items = left.value if isinstance(left.value, list) else []  # it may be a library's, and unknown
+            return Evaluated([*left_items, *right.value], origin)
+
+        values = [left.value, right.value]
+        with_unit = next((value for value in values if isinstance(value, Cores | Seconds)), None)
         numbers = [value for value in values if isinstance(value, int | float) and abs(value) < _MAX_NUMBER]
-        if isinstance(scaled, Cores) and numbers and sign in (ast.Mult, ast.Add, ast.Sub):
+        if isinstance(with_unit, Cores) and numbers and operation in (ast.Mult, ast.Add, ast.Sub):
             # An added constant is ignored, so `2 * cores + 1` counts as 2 per core.
-            return Evaluated(Cores(scaled.factor * (numbers[0] if sign is ast.Mult else 1)), origin)
-        if isinstance(scaled, Seconds) and numbers and sign is ast.Mult:
-            return Evaluated(Seconds(scaled.amount * numbers[0]), origin)
+            return Evaluated(Cores(with_unit.factor * (numbers[0] if operation is ast.Mult else 1)), origin)
+        if isinstance(with_unit, Seconds) and numbers and operation is ast.Mult:
+            return Evaluated(Seconds(with_unit.amount * numbers[0]), origin)
         return (
-            Evaluated(_OPERATORS[sign](*numbers), origin) if len(numbers) == 2 and sign in _OPERATORS else Evaluated()
+            Evaluated(_OPERATORS[operation](*numbers), origin)
+            if len(numbers) == 2 and operation in _OPERATORS
+            else Evaluated()
         )
 
     def _call(self, node: ast.Call) -> Evaluated:
@@ -325,52 +338,56 @@ class Evaluator:
         first = arguments.get("0", Evaluated())
         if dotted.startswith("dj_database_url.") or dotted in ("env.db", "env.db_url"):
             return self._database(dotted, arguments, node)
-        if isinstance(first.value, str) and (
-            _GETS_VARIABLE.fullmatch(dotted) or (first.value.isupper() and _HELPER.fullmatch(dotted))
-        ):
-            # `os.getenv` returns None for an unset variable. What other getters do is unknown.
-            absent = Evaluated(None if dotted.startswith("os.") else UNKNOWN_TEXT)
-            variable = self._variable(first.value, arguments.get("default") or arguments.get("1") or absent, node)
-            if name in _NUMBER_FUNCTIONS or name.lower().endswith("int"):
-                return _to_number(variable)
-            return _to_boolean(variable) if name == "bool" else variable
+        if isinstance(first.value, str) and _reads_variable(dotted, first.value):
+            return self._variable_from_getter(dotted, first.value, arguments, node)
         if name in _COUNTS_CORES or (name == "len" and isinstance(first.value, Cores)):
             return Evaluated(Cores())
-        if name in _SECONDS:
-            return Evaluated(Seconds(first.value * _SECONDS[name]))
-        if name in ("max", "min") and arguments:
-            values = [argument.value for argument in arguments.values()]
-            if name == "min":
-                return Evaluated(min(values))
-            cores = [value for value in values if isinstance(value, Cores)]
-            return Evaluated(cores[0] if cores else max(values))
-        if name == "dict" and "0" not in arguments:
-            return Evaluated(arguments)
-        if name == "Field" and not arguments.keys() & {"alias", "validation_alias", "env"}:
-            return arguments.get("default", first)
+        return (
+            self._duration_call(name, first, arguments, node)
+            or _collection_call(name, arguments)
+            or _wrapped_argument(dotted, first, arguments)
+            or self._conversion_call(dotted, first, node)
+        )
+
+    def _variable_from_getter(
+        self, getter: str, variable_name: str, arguments: dict[str, Evaluated], node: ast.Call
+    ) -> Evaluated:
+        """Evaluate a call such as `env.int("SIZE", 5)`: the variable or its default, as the getter's type."""
+        # `os.getenv` returns None for an unset variable. What other getters do is unknown.
+        absent = Evaluated(None if getter.startswith("os.") else UNKNOWN_TEXT)
+        default = arguments.get("default") or arguments.get("1") or absent
+        variable = self._variable(variable_name, default, node)
+        name = getter.rpartition(".")[2]
+        if name in _NUMBER_FUNCTIONS or name.lower().endswith("int"):
+            return _to_number(variable)
+        return _to_boolean(variable) if name == "bool" else variable
+
+    def _duration_call(
+        self, name: str, first_argument: Evaluated, arguments: dict[str, Evaluated], node: ast.Call
+    ) -> Evaluated | None:
+        """Evaluate calls like `ofMillis(5)`, `timedelta(hours=1)` and `x.total_seconds()`. Return None for others."""
+        if name in _SECONDS_PER_UNIT:
+            return Evaluated(Seconds(first_argument.value * _SECONDS_PER_UNIT[name]))
         if name == "timedelta" and arguments and arguments.keys() <= _TIMEDELTA_SECONDS.keys():
-            return Evaluated(
-                Seconds(sum(float(argument.value) * _TIMEDELTA_SECONDS[key] for key, argument in arguments.items()))
-            )
+            seconds = sum(float(argument.value) * _TIMEDELTA_SECONDS[unit] for unit, argument in arguments.items())
+            return Evaluated(Seconds(seconds))
         if name == "total_seconds" and isinstance(node.func, ast.Attribute):
-            span = self.of(node.func.value).value
-            return _to_number(Evaluated(span.amount)) if isinstance(span, Seconds) else Evaluated()
-        if dotted == "httpx.Timeout":
-            return arguments.get("read") or arguments.get("timeout", first)
-        if name == "urljoin":
-            return first
-        if (
-            name in (*_PASS_THROUGH_FUNCTIONS, "lower", "format")
-            and isinstance(node.func, ast.Attribute)
-            and "time" not in dotted
-        ):
-            owner = self.of(node.func.value)
-            return Evaluated(
-                owner.text.lower() if name == "lower" else owner.text.replace("{}", first.text), owner.origin
-            )
+            duration = self.of(node.func.value).value
+            return _to_number(Evaluated(duration.amount)) if isinstance(duration, Seconds) else Evaluated()
+        return None
+
+    def _conversion_call(self, dotted: str, first_argument: Evaluated, node: ast.Call) -> Evaluated:
+        """Evaluate a string method such as `x.lower()` or a conversion such as `int(x)`. Other calls are unknown."""
+        name = dotted.rpartition(".")[2]
+        # Go's `time.Duration(x)` looks like a method, but converts its argument.
+        may_be_string_method = name in (*_PASS_THROUGH_FUNCTIONS, "lower", "format") and "time" not in dotted
+        if may_be_string_method and isinstance(node.func, ast.Attribute):
+            receiver = self.of(node.func.value)
+            text = receiver.text.lower() if name == "lower" else receiver.text.replace("{}", first_argument.text)
+            return Evaluated(text, receiver.origin)
         if name in _NUMBER_FUNCTIONS:
-            return _to_number(first)
-        return first if name in _PASS_THROUGH_FUNCTIONS else Evaluated()
+            return _to_number(first_argument)
+        return first_argument if name in _PASS_THROUGH_FUNCTIONS else Evaluated()
 
     def _database(self, dotted: str, arguments: dict[str, Evaluated], node: ast.Call) -> Evaluated:
         """Return the Django database settings that a helper such as `dj_database_url` makes from an address."""
@@ -378,9 +395,10 @@ class Evaluator:
         # `parse` takes the URL itself, while the other helpers take a variable name.
         if not dotted.endswith("parse"):
             address = self._variable(arguments.get("env", address).text, Evaluated(UNKNOWN_TEXT), node)
-        return Evaluated(
-            {"URL": address} | {key.upper(): argument for key, argument in arguments.items() if key == "conn_max_age"}
-        )
+        settings = {"URL": address}
+        if "conn_max_age" in arguments:
+            settings["CONN_MAX_AGE"] = arguments["conn_max_age"]
+        return Evaluated(settings)
 
     def _variable(self, name: str, default: Evaluated, node: ast.AST) -> Evaluated:
         """Return the value of an environment variable: `default` if it is not set, unknown if it may be hidden."""
@@ -412,3 +430,32 @@ def _to_boolean(evaluated: Evaluated) -> Evaluated:
         if UNKNOWN_TEXT in evaluated.text
         else Evaluated(evaluated.text.lower() in ("true", "1", "yes", "on"), evaluated.origin)
     )
+
+
+def _reads_variable(function: str, argument: str) -> bool:
+    """Return whether a call reads an environment variable, as `os.getenv("x")` and `getEnvInt("SIZE")` do."""
+    return bool(_GETS_VARIABLE.fullmatch(function) or (argument.isupper() and _CUSTOM_GETTER.fullmatch(function)))
+
+
+def _collection_call(name: str, arguments: dict[str, Evaluated]) -> Evaluated | None:
+    """Evaluate `min`, `max`, or `dict` with only keyword arguments. Return None for other calls."""
+    if name in ("max", "min") and arguments:
+        values = [argument.value for argument in arguments.values()]
+        if name == "min":
+            return Evaluated(min(values))
+        # In `max(2, cpu_count())`, the core count is assumed to be the larger.
+        cores = [value for value in values if isinstance(value, Cores)]
+        return Evaluated(cores[0] if cores else max(values))
+    has_positional_argument = "0" in arguments
+    return Evaluated(arguments) if name == "dict" and not has_positional_argument else None
+
+
+def _wrapped_argument(dotted: str, first_argument: Evaluated, arguments: dict[str, Evaluated]) -> Evaluated | None:
+    """Return a pydantic `Field`'s default, an `httpx.Timeout`'s read timeout or `urljoin`'s base URL, or else None."""
+    name = dotted.rpartition(".")[2]
+    # With an alias, another variable may override the default.
+    if name == "Field" and not arguments.keys() & {"alias", "validation_alias", "env"}:
+        return arguments.get("default", first_argument)
+    if dotted == "httpx.Timeout":
+        return arguments.get("read") or arguments.get("timeout", first_argument)
+    return first_argument if name == "urljoin" else None

@@ -9,22 +9,28 @@ from archlint.importers.sources.applications.formats.source import expression_en
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.programs import Value
 
-_LIST = re.compile(r"""methodConfig["']?\s{0,9}:\s{0,9}\[""")
+_METHOD_CONFIG_START = re.compile(r"""methodConfig["']?\s{0,9}:\s{0,9}\[""")
 _PAIR = re.compile(r"""(\w{1,40})["']?\s{0,9}:\s{0,9}["']?([\w.]{1,200}|\[[^\[\]{}]{0,400}\])""")
 
 
 def method_configs(text: Text) -> Iterator[tuple[int, list[str], dict[str, Value]]]:
     """Yield the offset, the service names and the settings (by innermost key) of each `methodConfig` entry."""
     code = text.code.replace('\\"', "  ")  # same length, so offsets stay valid
-    for match in _LIST.finditer(code):
+    for match in _METHOD_CONFIG_START.finditer(code):
         end = expression_end(code, match.end(), "")
         start = code.find("{", match.end(), end)
         while start >= 0:
             entry_end = expression_end(code, start + 1, "")
-            pairs = list(_PAIR.finditer(code, start, entry_end))
-            settings = {pair[1]: Value(re.sub(r"[^\w.]+", " ", pair[2]), text.origin(*pair.span(1))) for pair in pairs}
+            settings: dict[str, Value] = {}
+            services: list[str] = []
+            for pair in _PAIR.finditer(code, start, entry_end):
+                key, written_value = pair.groups()
+                without_punctuation = re.sub(r"[^\w.]+", " ", written_value)
+                settings[key] = Value(without_punctuation, text.origin(*pair.span(1)))
+                if key == "service":
+                    services.append(written_value)
             # Here `maxAttempts` counts hedged requests, not retries.
             if "hedgingPolicy" in code[start:entry_end]:
                 settings.pop("maxAttempts", None)
-            yield start, [pair[2] for pair in pairs if pair[1] == "service"], settings
+            yield start, services, settings
             start = code.find("{", entry_end, end)

@@ -57,20 +57,9 @@ def configuration_file(use: LibraryUse) -> Text | None:
     application = use.application
     library = use.library
     unknown = Text("", UNKNOWN_TEXT, use.origin)
-    words = application.words
-    if library.flags_variable and (extra_flags := application.environment.variables.get(library.flags_variable)):
-        words = (*(Value(word, extra_flags.origin) for word in extra_flags.text.split()), *words)
-    flagged = flag_value(words, library.file_flags)
-    # An empty flag means that the file can be a positional argument.
-    if flagged is None and "" in library.file_flags:
-        flagged = next((word for word in words[1:] if word.text.endswith(".ini")), None)
-    if flagged is not None:
-        path = flagged.text
-        if path.startswith(("python:", "file:")):
-            kind, _, path = path.rpartition(":")
-            if kind == "python":
-                path = f"{path.replace('.', '/')}.py"
-        return application.file(path) or unknown
+    flagged_path = _path_from_flags(use)
+    if flagged_path is not None:
+        return application.file(flagged_path) or unknown
     if any("*" in pattern for pattern in library.files):
         # Several files may match, so take the one that mentions the library's first setting.
         for _, text in application.container_files_matching(library.files):
@@ -81,6 +70,25 @@ def configuration_file(use: LibraryUse) -> Text | None:
         if file := application.file(path.replace("{env}", rails_environment(use))):
             return file
     return None if application.source or not library.files else unknown
+
+
+def _path_from_flags(use: LibraryUse) -> str | None:
+    """Return the path of the configuration file that the command line or a variable with flags names, or None."""
+    library = use.library
+    words = use.application.words
+    if library.flags_variable and (extra_flags := use.application.environment.variables.get(library.flags_variable)):
+        words = (*(Value(word, extra_flags.origin) for word in extra_flags.text.split()), *words)
+    argument = flag_value(words, library.file_flags)
+    may_be_positional = "" in library.file_flags
+    if argument is None and may_be_positional:
+        argument = next((word for word in words[1:] if word.text.endswith(".ini")), None)
+    if argument is None:
+        return None
+    # Gunicorn also accepts `python:package.module` and `file:path`.
+    if not argument.text.startswith(("python:", "file:")):
+        return argument.text
+    scheme, _, name = argument.text.rpartition(":")
+    return f"{name.replace('.', '/')}.py" if scheme == "python" else name
 
 
 def rails_environment(use: LibraryUse) -> str:

@@ -36,7 +36,8 @@ def flags_variable(use: LibraryUse) -> Lookup:
 
 def _flag_lookup(words: Sequence[Value]) -> Lookup:
     """Return a lookup of settings in the flags among these words."""
-    pairs = zip(words, ("", *(word.text for word in words)), strict=False)
+    previous_texts = ("", *(word.text for word in words))
+    pairs = zip(words, previous_texts, strict=False)
     # A wholly unknown word that follows no flag may be any flag.
     unknown_word = next(
         (word for word, previous in pairs if word.text == UNKNOWN_TEXT and not previous.startswith("-")), None
@@ -65,11 +66,13 @@ def ini(use: LibraryUse) -> Lookup:
     if text:
         for offset, line in text.lines():
             key, _, value_text = (part.strip() for part in line.partition(separator))
-            is_conditional = key.startswith(("if-", "for")) or (is_conditional and not key.startswith("end"))
-            value_text = _UWSGI_VARIABLE.sub(
-                r"${\1}", value_text.partition(" #")[0].partition(" ;")[0].strip().strip('"')
-            )
-            assert text is not None
+            if key.startswith(("if-", "for")):
+                is_conditional = True
+            elif key.startswith("end"):
+                is_conditional = False
+            without_comment = value_text.partition(" #")[0].partition(" ;")[0]
+            unquoted = without_comment.strip().strip('"')
+            value_text = _UWSGI_VARIABLE.sub(r"${\1}", unquoted)  # `$(NAME)` becomes `${NAME}`
             origin = text.origin(offset, offset + len(key))
             values[key] = expand(UNKNOWN_TEXT if is_conditional else value_text, use.application.environment, origin)
     # An included file may override any value.
@@ -86,7 +89,8 @@ def visible_address(use: LibraryUse) -> Lookup:
 
     def look_up(setting: Setting) -> Value | None:
         values = [options[key] for key in map(_normalise_key, setting.keys) if key in options]
-        return Value(values[0], address.origin) if values and address and setting.unit != "word" else None
+        is_free_text = setting.unit == "word"  # it could be a password
+        return Value(values[0], address.origin) if values and address and not is_free_text else None
 
     return look_up
 

@@ -32,6 +32,8 @@ _CONFIGURATION_SERVERS = (
 _CONFIG_LOCATION_KEYS = ("spring.config.location", "spring.config.additional-location", "spring.config.name")
 _LOCAL = re.compile(r"localhost|127\.0\.0\.1")
 _MAX_LENGTH = 4000
+_MAX_NESTING = 3
+_MAX_REFERENCES = 8
 
 
 def _normalise_key(key: str) -> str:
@@ -47,43 +49,43 @@ class Properties:
 
     def __init__(self, application: Application) -> None:
         self._application = application
-        # Layers are ordered by precedence, highest first.
-        self._layers = [_to_layer(_properties_in_arguments(application)), _to_layer(application.environment.variables)]
+        # Layers are ordered by precedence, highest first: arguments, inline JSON, variables, then files.
+        self._layers = [_to_layer(_properties_in_arguments(application))]
         if inline := application.environment.variables.get("SPRING_APPLICATION_JSON"):
-            self._layers[1:1] = [
+            self._layers += [
                 layer or {} for _, layer in _layers_in_file("inline.yml", Text.inside("inline.yml", inline))
             ]
+        self._layers.append(_to_layer(application.environment.variables))
         self._first_file_layer = len(self._layers)
-        self.is_open = False
+        self.is_open = False  # until the files are loaded, assume that nothing unread overrides them
+
         mounted = [
             (path, text)
-            for path, text in application.brought.items()
+            for path, text in application.container_files.items()
             if _is_properties_file(path) and "/src/" not in path
         ]
         in_jar = _files_in_jar(application)
-        # Each is (is mounted, profile, layer). Later ones win: `application` over `bootstrap`, and `.properties` over
-        # YAML.
-        documents = [
-            (bool(group is mounted), *document)
-            for group in (in_jar or [], mounted)
-            for path, text in sorted(group, key=lambda pair: ("application" in pair[0], pair[0].endswith("ties")))
-            for document in _layers_in_file(posixpath.basename(path), text)
-        ]
+        documents = [*_documents_in(in_jar or [], is_mounted=False), *_documents_in(mounted, is_mounted=True)]
+        are_all_readable = self._add_file_layers(documents)
+        self.is_open = in_jar is None or not are_all_readable or self._has_unread_sources(is_mounted=bool(mounted))
+
+    def _add_file_layers(self, documents: list[tuple[bool, str, Layer | None]]) -> bool:
+        """Add the layers of the documents whose profiles apply, and return whether all of those could be read."""
         # Load the layers without a profile first, because they may set the active profiles.
         self._layers += [layer for _, profile, layer in reversed(documents) if not profile and layer is not None]
-        active = self._active_profiles()
-        ranked = [
-            (is_mounted, _profile_priority(profile, active), index)
+        active_profiles = self._active_profiles()
+        del self._layers[self._first_file_layer :]
+
+        ranks = [
+            (is_mounted, _profile_priority(profile, active_profiles), index)
             for index, (is_mounted, profile, _) in enumerate(documents)
         ]
-        applying = [documents[index] for _, rank, index in sorted(ranked, reverse=True) if rank >= 0]
-        self._layers[self._first_file_layer :] = [
-            layer if active is not None or not profile else _with_unknown_values(layer)
-            for _, profile, layer in applying
-            if layer is not None
-        ]
-        is_unread = in_jar is None or any(layer is None for *_, layer in applying)
-        self.is_open = is_unread or self._has_unread_sources(is_mounted=bool(mounted))
+        applying = [documents[index] for _, priority, index in sorted(ranks, reverse=True) if priority >= 0]
+        for _, profile, layer in applying:
+            if layer is not None:
+                may_be_inactive = bool(profile) and active_profiles is None
+                self._layers.append(_with_unknown_values(layer) if may_be_inactive else layer)
+        return all(layer is not None for _, _, layer in applying)
 
     def _active_profiles(self) -> list[str] | None:
         """Return the active profiles, or None if the files do not show them."""
@@ -105,17 +107,15 @@ class Properties:
         """Return whether properties may also come from a config server or from a file that was not read."""
         code = self._application.code
         imports = " ".join(self.texts("spring.config.import"))
-        is_server_disabled = (
-            enabled := self.get("spring.cloud.config.enabled")
-        ) is not None and enabled.text == "false"
+        server_switch = self.get("spring.cloud.config.enabled")
+        is_server_disabled = server_switch is not None and server_switch.text == "false"
         has_server = "configserver" in imports or (
             code is not None and code.package(_CONFIGURATION_SERVERS) is not None
         )
         has_unread_location = any(map(self.get, _CONFIG_LOCATION_KEYS)) and not is_mounted
         inline = self._application.environment.variables.get("SPRING_APPLICATION_JSON")
-        has_unread_imports = "classpath:" in imports or (
-            inline is not None and not inline.text.lstrip().startswith("{")
-        )
+        is_inline_json_unreadable = inline is not None and not inline.text.lstrip().startswith("{")
+        has_unread_imports = "classpath:" in imports or is_inline_json_unreadable
         return (has_server and not is_server_disabled) or has_unread_location or has_unread_imports
 
     def get(self, key: str, depth: int = 0) -> Value | None:
@@ -126,7 +126,8 @@ class Properties:
             if index == self._first_file_layer and self.is_open:
                 break
             if spelling in layer:
-                return self._fill_placeholders(layer[spelling][1], depth)
+                _, value = layer[spelling]
+                return self._fill_placeholders(value, depth)
         return Value(UNKNOWN_TEXT, self._application.program.origin) if self.is_open else None
 
     def texts(self, key: str) -> list[str]:
@@ -145,17 +146,24 @@ class Properties:
 
         def replacement(match: re.Match[str]) -> str:
             """Return the value or default of one `${name:default}` placeholder, and record its origin."""
-            inner = self.get(match[1], depth + 1) if depth < 3 and len(origins) < 9 else None
-            if inner is not None:
-                origins.append(inner.origin)
-                return inner.text
-            origins.append(environment.without(match[1], value.origin))
-            return match[2][1:] if match[2] and environment.hidden != "file" and depth < 3 else UNKNOWN_TEXT
+            name, colon_and_default = match.groups("")
+            is_within_limits = depth < _MAX_NESTING and len(origins) <= _MAX_REFERENCES
+            referenced = self.get(name, depth + 1) if is_within_limits else None
+            if referenced is not None:
+                origins.append(referenced.origin)
+                return referenced.text
+            origin_of_default = environment.without(name, value.origin)
+            origins.append(origin_of_default)
+            unread_file_may_set_it = environment.hidden == "file"
+            if not colon_and_default or unread_file_may_set_it or depth >= _MAX_NESTING:
+                return UNKNOWN_TEXT
+            return colon_and_default.removeprefix(":")
 
         text = value.text[:_MAX_LENGTH]
         # Each pass fills the innermost of nested placeholders.
-        for _ in range(3):
+        for _ in range(_MAX_NESTING):
             text = _PLACEHOLDER.sub(replacement, text)[:_MAX_LENGTH]
+        # A single word or number points at where it was set, and a composed text at its template.
         return Value(text, origins[-1] if text.isalnum() else value.origin)
 
 
@@ -171,7 +179,10 @@ def properties(use: LibraryUse) -> Lookup:
 
 @lru_cache(maxsize=1)
 def appsettings_of(application: Application) -> dict[str, Value]:
-    """Return the values of .NET's `appsettings` files that no variable overrides, by variable name (`A__B`)."""
+    """Return the values of .NET's `appsettings` files that no variable overrides, by variable name (`A__B`).
+
+    Localhost addresses are left out. Nothing is returned if hidden variables, as in a Secret, may override the files.
+    """
     code = application.code
     environment = application.environment
     if code is None or code.language != "dotnet" or environment.hidden != "nothing":
@@ -237,6 +248,19 @@ def _files_in_jar(application: Application) -> list[tuple[str, Text]] | None:
     return [(path, code.files.text(path)) for path in loaded]
 
 
+def _documents_in(files: list[tuple[str, Text]], *, is_mounted: bool) -> Iterator[tuple[bool, str, Layer | None]]:
+    """Yield `is_mounted`, the profile and the layer of each document in property files, lowest precedence first."""
+
+    def precedence(file: tuple[str, Text]) -> tuple[bool, bool]:
+        """Rank `application` above `bootstrap`, and `.properties` above YAML."""
+        path, _ = file
+        return "application" in path, path.endswith(".properties")
+
+    for path, text in sorted(files, key=precedence):
+        for profile, layer in _layers_in_file(posixpath.basename(path), text):
+            yield is_mounted, profile, layer
+
+
 def _profile_priority(profile: str, active: list[str] | None) -> int:
     """Return the priority of a profile expression, or -1 if it does not apply.
 
@@ -244,14 +268,18 @@ def _profile_priority(profile: str, active: list[str] | None) -> int:
     """
     if not profile:
         return 0
+    # If the active profiles are unknown, any profile may apply.
     if active is None:
         return 1
     ranks = [-1]
     # An expression such as `prod & !eu | staging` applies if all the terms of one alternative hold.
     for choice in profile.replace("|", ",").split(","):
         names = [name.strip(" ()") for name in choice.split("&")]
-        if all((name.lstrip("!") in active) != name.startswith("!") for name in names):
-            ranks.append(1 + max(active.index(name) if name in active else 0 for name in names))
+        required = [name for name in names if not name.startswith("!")]
+        forbidden = [name.lstrip("!") for name in names if name.startswith("!")]
+        if all(name in active for name in required) and not any(name in active for name in forbidden):
+            last_position = max((active.index(name) for name in names if name in active), default=0)
+            ranks.append(1 + last_position)
     return max(ranks)
 
 
@@ -270,15 +298,25 @@ def _layers_in_file(name: str, text: Text) -> Iterator[tuple[str, Layer | None]]
     if not text.is_known or (not documents and text.code.strip(" \r\n-")):
         yield file_profile, None
     for pairs in documents:
-        profiles: dict[str, dict[str, Value]] = {"": {}}
-        for key, value in pairs.items():
-            # Quarkus puts the profile in the key: `%prod.key`.
-            profile, _, bare_key = key[1:].partition(".") if key.startswith("%") else ("", "", key)
-            profiles.setdefault(profile, {})[bare_key] = value
-        layer = _to_layer(profiles.pop(""))
-        _, activation = layer.get("springconfigactivateonprofile") or layer.get("springprofiles") or ("", None)
-        yield "&".join(filter(None, (file_profile, activation.text if activation else ""))), layer
-        yield from ((profile, _to_layer(profile_pairs)) for profile, profile_pairs in profiles.items())
+        yield from _layers_in_document(pairs, file_profile)
+
+
+def _layers_in_document(pairs: Mapping[str, Value], file_profile: str) -> Iterator[tuple[str, Layer]]:
+    """Yield a document's own profile expression and layer, then those of Quarkus keys such as `%prod.key`."""
+    pairs_by_profile: dict[str, dict[str, Value]] = {"": {}}
+    for key, value in pairs.items():
+        profile = ""
+        if key.startswith("%"):
+            profile, _, key = key.removeprefix("%").partition(".")
+        pairs_by_profile.setdefault(profile, {})[key] = value
+
+    layer = _to_layer(pairs_by_profile.pop(""))
+    # These are the normalised keys `spring.config.activate.on-profile` and `spring.profiles`.
+    _, activation = layer.get("springconfigactivateonprofile") or layer.get("springprofiles") or ("", None)
+    conditions = (file_profile, activation.text if activation else "")
+    yield "&".join(condition for condition in conditions if condition), layer
+    for profile, profile_pairs in pairs_by_profile.items():
+        yield profile, _to_layer(profile_pairs)
 
 
 def _parse_properties(text: Text) -> Iterator[dict[str, Value]]:

@@ -47,18 +47,26 @@ def _parse_directives(text: Text, use: LibraryUse, terminator: str) -> list[_Dir
     words: list[re.Match[str]] = []
     # An extra terminator at the end completes the last directive.
     for token in (*_TOKEN.finditer(text.text), *_TOKEN.finditer(terminator)):
-        if token[0] not in (terminator, "{", "}"):
-            if not token[0].startswith(("#", ";", "\n")):
+        symbol = token.group()
+        if symbol not in (terminator, "{", "}"):
+            if not symbol.startswith(("#", ";", "\n")):
                 words.append(token)
             continue
-        if words or token[0] == "{":
-            origin = text.origin(*(words[0] if words else token).span())
-            arguments = " ".join(_fill_variables(word[0], use) for word in words[1:])
-            open_blocks[-1].append(_Directive(words[0][0] if words else "", Value(arguments, origin)))
+
+        current_block = open_blocks[-1]
+        if words:
+            name, *arguments = words
+            origin = text.origin(*name.span())
+            value = " ".join(_fill_variables(argument.group(), use) for argument in arguments)
+            current_block.append(_Directive(name.group(), Value(value, origin)))
+        elif symbol == "{":  # a block without a name
+            current_block.append(_Directive("", Value("", text.origin(*token.span()))))
         words = []
-        if token[0] == "{":
-            open_blocks.append(open_blocks[-1][-1].inner if len(open_blocks) < _MAX_DEPTH else [])
-        elif token[0] == "}" and len(open_blocks) > 1:
+
+        if symbol == "{":
+            # The contents of a block that is nested too deeply are discarded.
+            open_blocks.append(current_block[-1].inner if len(open_blocks) < _MAX_DEPTH else [])
+        elif symbol == "}" and len(open_blocks) > 1:
             open_blocks.pop()
     return open_blocks[0]
 
@@ -93,19 +101,20 @@ def nginx(use: LibraryUse) -> Iterator[Route]:
                 for text in texts:
                     yield from expand_includes(_parse_directives(text, use, ";"))
 
-    main = next((text for path, text in files.items() if path.endswith(("nginx/nginx.conf", "conf/nginx.conf"))), None)
-    default_includes = [
-        _Directive("include", Value(f"{name}", use.origin)) for name in ("conf.d/*.conf", "sites-enabled/*")
-    ]
-    top = list(
-        expand_includes(
-            _parse_directives(main, use, ";") if main else [_Directive("http", use.unknown, default_includes)]
-        )
-    )
+    top = list(expand_includes(_main_nginx_directives(files, use)))
     for http in top:
         if http.name == "http":
             upstreams = {upstream.value.text: upstream.inner for upstream in http.inner if upstream.name == "upstream"}
             yield from _routes_in_block(http, {}, upstreams, use)
+
+
+def _main_nginx_directives(files: Mapping[str, Text], use: LibraryUse) -> list[_Directive]:
+    """Return the directives of `nginx.conf`, or else the `http` block with the includes of the image's default."""
+    for path, text in files.items():
+        if path.endswith(("nginx/nginx.conf", "conf/nginx.conf")):
+            return _parse_directives(text, use, terminator=";")
+    includes = [_Directive("include", Value(pattern, use.origin)) for pattern in ("conf.d/*.conf", "sites-enabled/*")]
+    return [_Directive("http", use.unknown, includes)]
 
 
 def _routes_in_block(
@@ -123,19 +132,26 @@ def _routes_in_block(
         if directive.inner and directive.name != "upstream":
             yield from _routes_in_block(directive, settings, upstreams, use)
         elif directive.name == "proxy_pass":
-            name = directive.value.text.rpartition("://")[2].partition("/")[0]
-            # The host may be a variable from a `set` directive.
-            name = settings[name].text.rpartition("://")[2] if name in settings else name.partition("$")[0]
-            upstream = upstreams.get(name, [])
-            upstream_settings = {
-                f"upstream.{entry.name}" if entry.name != "keepalive" else entry.name: entry.value for entry in upstream
-            }
-            servers = [entry.value for entry in upstream if entry.name == "server"] or [
-                Value(name, directive.value.origin)
-            ]
-            # By default, nginx may try every server of the upstream.
-            default_attempts = {"proxy_next_upstream_tries": Value(str(len(servers)), servers[0].origin)}
-            yield from ((server, default_attempts | settings | upstream_settings) for server in servers)
+            yield from _routes_of_proxy_pass(directive.value, settings, upstreams)
+
+
+def _routes_of_proxy_pass(
+    url: Value, settings: dict[str, Value], upstreams: Mapping[str, list[_Directive]]
+) -> Iterator[Route]:
+    """Yield a route for each server of the `upstream` block that a URL names, or else one for the URL's host."""
+    host = url.text.rpartition("://")[2].partition("/")[0]
+    # The host may be a variable from a `set` directive, or be followed by one, as in `api$request_uri`.
+    host = settings[host].text.rpartition("://")[2] if host in settings else host.partition("$")[0]
+    upstream = upstreams.get(host, [])
+    upstream_settings = {}
+    for entry in upstream:
+        key = "keepalive" if entry.name == "keepalive" else f"upstream.{entry.name}"
+        upstream_settings[key] = entry.value
+    servers = [entry.value for entry in upstream if entry.name == "server"] or [Value(host, url.origin)]
+    # By default, nginx may try every server of the upstream.
+    default_attempts = {"proxy_next_upstream_tries": Value(str(len(servers)), servers[0].origin)}
+    for server in servers:
+        yield server, default_attempts | settings | upstream_settings
 
 
 def haproxy(use: LibraryUse) -> Iterator[Route]:
@@ -161,15 +177,19 @@ def haproxy(use: LibraryUse) -> Iterator[Route]:
                 section["disable-l7-retry"] = Value("true", origin)
             else:
                 section[" ".join(words[:key_length])] = Value(" ".join(words[key_length:]), origin)
-        for words, server, settings in servers:
-            max_connections = words[words.index("maxconn") + 1 :][:1] if "maxconn" in words else []
-            is_only_server = (
-                sum(other_settings is settings for *_, other_settings in servers) == 1 and words[0] == "server"
-            )
-            server_settings = dict(settings)
-            if max_connections and is_only_server:
-                server_settings["server maxconn"] = Value(max_connections[0], server.origin)
-            yield server, server_settings
+        yield from _with_connection_limits(servers)
+
+
+def _with_connection_limits(servers: list[tuple[list[str], Value, dict[str, Value]]]) -> Iterator[Route]:
+    """Yield each HAProxy server's address and settings, with its `maxconn` if it is its section's only server."""
+    for words, address, section in servers:
+        servers_in_section = sum(other_section is section for _, _, other_section in servers)
+        is_only_server = servers_in_section == 1 and words[0] == "server"  # a `server-template` makes several
+        settings = dict(section)
+        if is_only_server and "maxconn" in words[:-1]:
+            limit = words[words.index("maxconn") + 1]
+            settings["server maxconn"] = Value(limit, address.origin)
+        yield address, settings
 
 
 def caddy(use: LibraryUse) -> Iterator[Route]:
@@ -185,6 +205,7 @@ def caddy(use: LibraryUse) -> Iterator[Route]:
             waiting += directive.inner
             continue
         settings = {entry.name: entry.value for outer in directive.inner for entry in (outer, *outer.inner)}
+        # The settings were flattened, so `lb_retry_match { method POST }` has its value under `method`.
         if "method" in settings:
             settings["lb_retry_match"] = settings["method"]
         for value in (directive.value, *(entry.value for entry in directive.inner if entry.name == "to")):

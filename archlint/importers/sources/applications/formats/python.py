@@ -134,9 +134,14 @@ class Module(Evaluator):
 
     def place(self, node: ast.AST) -> Origin:
         """Return the origin of a node in this module's file."""
-        line = min(getattr(node, "lineno", 1), len(self._line_offsets) - 1)
-        start = min(self._line_offsets[line - 1] + getattr(node, "col_offset", 0), self._line_offsets[line] - 1)
-        return self.text.origin(start, start + len(getattr(node, "arg", None) or getattr(node, "id", "")))
+        line_count = len(self._line_offsets) - 1
+        line = min(getattr(node, "lineno", 1), line_count)
+        line_start = self._line_offsets[line - 1]
+        line_end = self._line_offsets[line] - 1
+        start = min(line_start + getattr(node, "col_offset", 0), line_end)
+        # The origin covers the name of a keyword or variable, and is empty for any other node.
+        name = getattr(node, "arg", None) or getattr(node, "id", "")
+        return self.text.origin(start, start + len(name))
 
     def named(self, name: str) -> Evaluated:
         """Return the value of a name. An imported constant is evaluated only now, when it is used."""
@@ -179,16 +184,21 @@ class Module(Evaluator):
     def _as_settings(self, node: ast.expr) -> Settings | None:
         """Return the settings class or instance that an expression refers to, even in another module, or None."""
         target = self.of(node).value
-        if isinstance(target, Name):
-            parent, _, last_name = target.dotted.rpartition(".")
-            if not _SETTINGS_NAME.search(last_name):
-                return None
-            dotted, level, imported_name = self._imports.get(self._leftmost_name(node), (parent, 0, last_name))
-            if imported_name != last_name:  # the import names the module that has the settings
-                dotted = f"{dotted}.{imported_name}".lstrip(".")
-            module = self._modules.named(dotted, self.text, level)
-            target = module.names.get(last_name, Evaluated()).value if module else None
-        return target if isinstance(target, Settings) else None
+        if isinstance(target, Settings):
+            return target
+        if not isinstance(target, Name):
+            return None
+        # An unresolved dotted name, such as `app.config.settings`, is looked up in the module that it comes from.
+        parent, _, last_name = target.dotted.rpartition(".")
+        if not _SETTINGS_NAME.search(last_name):
+            return None
+        absolute_import = (parent, 0, last_name)
+        module_name, leading_dots, imported_name = self._imports.get(self._leftmost_name(node), absolute_import)
+        if imported_name != last_name:  # `from app import config`, then `config.settings`
+            module_name = f"{module_name}.{imported_name}".lstrip(".")
+        module = self._modules.named(module_name, self.text, leading_dots)
+        imported = module.names.get(last_name, Evaluated()).value if module else None
+        return imported if isinstance(imported, Settings) else None
 
     def _evaluate_settings_class(self, node: ast.ClassDef) -> Evaluated:
         """Evaluate the fields of a settings class. Variables override the defaults of pydantic's `BaseSettings`."""
@@ -208,19 +218,21 @@ class Module(Evaluator):
             return Evaluated(Settings({}, reads_variables=True))  # the prefix and the fields may be inherited
         if not any(ast.unparse(base).endswith("BaseSettings") for base in node.bases):
             return Evaluated(Settings(fields))
+        return Evaluated(Settings(self._pydantic_fields(node, own_fields), reads_variables=True))
+
+    def _pydantic_fields(self, node: ast.ClassDef, defaults: Mapping[str, Evaluated]) -> dict[str, Evaluated]:
+        """Return the annotated fields of a `BaseSettings` class, or none if their variables' names are unknown."""
         source = ast.unparse(node)
-        prefix = match[1] if (match := _PREFIX.search(source)) else ""
-        has_known_variable_names = (prefix or "env_prefix" not in source) and "customise_sources" not in source
-        declared = [
-            ast.unparse(item.target)
-            for item in node.body
-            if isinstance(item, ast.AnnAssign) and has_known_variable_names
-        ]
-        fields = {
-            name: self._pydantic_field(f"{prefix}{name}".upper(), own_fields.get(name, Evaluated()), node)
-            for name in declared
+        prefix_match = _PREFIX.search(source)
+        prefix = prefix_match[1] if prefix_match else ""
+        has_unknown_prefix = not prefix and "env_prefix" in source
+        if has_unknown_prefix or "customise_sources" in source:
+            return {}
+        names = [ast.unparse(item.target) for item in node.body if isinstance(item, ast.AnnAssign)]
+        return {
+            name: self._pydantic_field(f"{prefix}{name}".upper(), defaults.get(name, Evaluated()), node)
+            for name in names
         }
-        return Evaluated(Settings(fields, reads_variables=True))
 
     def _pydantic_field(self, variable: str, default: Evaluated, node: ast.AST) -> Evaluated:
         """Return the value of a `BaseSettings` field: its environment variable, or else its default."""
@@ -228,11 +240,8 @@ class Module(Evaluator):
         # Point at the field's default rather than at its class.
         if variable not in self.environment.variables and default.origin is not None:
             return Evaluated(evaluated.value, self.environment.without(variable, default.origin))
-        return (
-            Evaluated(int(evaluated.text), evaluated.origin)
-            if evaluated.text.isdecimal() and len(evaluated.text) < 10
-            else evaluated
-        )
+        is_small_integer = evaluated.text.isdecimal() and len(evaluated.text) < 10
+        return Evaluated(int(evaluated.text), evaluated.origin) if is_small_integer else evaluated
 
     def member(self, owner: Name, name: str) -> Evaluated:
         """Evaluate `owner.name`, including the constants of settings modules and of Django's settings."""
@@ -251,32 +260,54 @@ class Module(Evaluator):
             if isinstance(statement, ast.Import | ast.ImportFrom):
                 self._run_import(statement)
             elif isinstance(statement, ast.Assign | ast.AnnAssign | ast.AugAssign) and statement.value is not None:
-                is_plain = is_certain and not isinstance(statement, ast.AugAssign)
-                evaluated = self.of(statement.value) if is_plain else Evaluated()
-                for target in statement.targets if isinstance(statement, ast.Assign) else [statement.target]:
-                    self._record_assignment(target, Evaluated(evaluated.value, evaluated.origin or self.place(target)))
+                self._run_assignment(statement, statement.value, is_certain=is_certain)
             elif isinstance(statement, ast.ClassDef) and _SETTINGS_NAME.search(statement.name) and is_certain:
                 self.names[statement.name] = self._evaluate_settings_class(statement)
             elif isinstance(statement, ast.FunctionDef) and _SETTINGS_NAME.search(statement.name):  # get_settings()
-                last = statement.body[-1]
-                if isinstance(last, ast.Return) and last.value and (settings := self._as_settings(last.value)):
-                    self.names[statement.name] = Evaluated(settings)
+                self._record_settings_factory(statement)
             elif isinstance(statement, ast.If):
-                holds = self.of(statement.test).truth
-                branches = {True: statement.body, False: statement.orelse, None: [*statement.body, *statement.orelse]}
-                self.run(branches[holds], is_certain=is_certain and holds is not None)
+                self._run_if(statement, is_certain=is_certain)
             elif isinstance(statement, ast.Try | ast.With | ast.For | ast.While):
-                if isinstance(statement, ast.With):
-                    for item in statement.items:
-                        if isinstance(item.optional_vars, ast.Name):
-                            self._record_assignment(
-                                item.optional_vars, self.of(item.context_expr) if is_certain else Evaluated()
-                            )
-                self.run(statement.body, is_certain=is_certain and isinstance(statement, ast.Try | ast.With))
+                self._run_block(statement, is_certain=is_certain)
             elif isinstance(statement, ast.Expr) and isinstance(statement.value, ast.Call):
                 self._run_dict_update(statement.value, is_certain=is_certain)
 
+    def _run_assignment(
+        self, statement: ast.Assign | ast.AnnAssign | ast.AugAssign, value: ast.expr, *, is_certain: bool
+    ) -> None:
+        """Record the value for each target. It is unknown after `+=`, or if the statement may not run."""
+        is_known = is_certain and not isinstance(statement, ast.AugAssign)
+        evaluated = self.of(value) if is_known else Evaluated()
+        targets = statement.targets if isinstance(statement, ast.Assign) else [statement.target]
+        for target in targets:
+            self._record_assignment(target, Evaluated(evaluated.value, evaluated.origin or self.place(target)))
+
+    def _record_settings_factory(self, function: ast.FunctionDef) -> None:
+        """If a function ends by returning a settings object, bind the function's name to those settings."""
+        last = function.body[-1]
+        if isinstance(last, ast.Return) and last.value and (settings := self._as_settings(last.value)):
+            self.names[function.name] = Evaluated(settings)
+
+    def _run_if(self, statement: ast.If, *, is_certain: bool) -> None:
+        """Run the branch that is taken, or both as uncertain if the condition is unknown."""
+        holds = self.of(statement.test).truth
+        if holds is None:
+            self.run([*statement.body, *statement.orelse], is_certain=False)
+        else:
+            self.run(statement.body if holds else statement.orelse, is_certain=is_certain)
+
+    def _run_block(self, statement: ast.Try | ast.With | ast.For | ast.While, *, is_certain: bool) -> None:
+        """Bind the names of `with ... as name`, and run the body. What a loop assigns is unknown."""
+        if isinstance(statement, ast.With):
+            for item in statement.items:
+                if isinstance(item.optional_vars, ast.Name):
+                    evaluated = self.of(item.context_expr) if is_certain else Evaluated()
+                    self._record_assignment(item.optional_vars, evaluated)
+        is_loop = isinstance(statement, ast.For | ast.While)
+        self.run(statement.body, is_certain=is_certain and not is_loop)
+
     def _run_import(self, statement: ast.Import | ast.ImportFrom) -> None:
+        """Bind an import's names. After `import *` from an unread module, any name may exist (`is_open`)."""
         for alias in statement.names:
             if isinstance(statement, ast.Import):
                 top = alias.name.partition(".")[0]
@@ -308,6 +339,7 @@ class Module(Evaluator):
         if not isinstance(call.func, ast.Attribute) or call.func.attr not in ("update", "setdefault"):
             return
         owner = self.of(call.func.value).value
+        # Positional arguments are keyed by their index: "0", "1".
         arguments = self.arguments(call)
         if call.func.attr == "setdefault":
             if isinstance(owner, dict) and arguments and arguments.keys() == {"0", "1"}:
@@ -317,35 +349,45 @@ class Module(Evaluator):
         if arguments is None or not isinstance(new_entries, dict):
             self._record_assignment(call.func.value, Evaluated())
             return
+        # Updates of an object other than a known dict, such as `app.conf`, are kept as attributes.
+        target = owner if isinstance(owner, dict) else self.attributes
         for key, evaluated in (arguments | new_entries).items():
-            (owner if isinstance(owner, dict) else self.attributes)[key] = evaluated if is_certain else Evaluated()
+            target[key] = evaluated if is_certain else Evaluated()
 
     def calls(self, names: tuple[str, ...]) -> Iterator[tuple[ast.Call, Mapping[str, Evaluated] | None]]:
         """Yield each call of a function whose dotted name ends with one of `names`, with its evaluated arguments."""
         endings = tuple(f".{name}" for name in names)
-        words = {name.rpartition(".")[2] for name in names}
-        words |= {alias for alias, (*_, imported_name) in self._imports.items() if imported_name in words}
+        short_names = {name.rpartition(".")[2] for name in names}
+        short_names |= {alias for alias, (*_, imported_name) in self._imports.items() if imported_name in short_names}
         if self.tree:
-            for node, functions in _calls_in(self.tree):
+            for node, enclosing_functions in _calls_in(self.tree):
                 function = node.func
-                word = function.attr if isinstance(function, ast.Attribute) else getattr(function, "id", "")
-                if word not in words or self._leftmost_name(function) in ("", "self", "request"):
+                short_name = function.attr if isinstance(function, ast.Attribute) else getattr(function, "id", "")
+                # Rule out most calls by name alone. `self.get()` and `request.get()` aren't a library's functions.
+                if short_name not in short_names or self._leftmost_name(function) in ("", "self", "request"):
                     continue
-                outer = self.names, self._imports
-                self.names = dict(self.names)
-                self._imports = dict(self._imports)
-                is_other_global = (
-                    not f".{self.called(node)}".endswith(endings) and self._leftmost_name(function) in self.names
-                )
-                if not is_other_global:
-                    for enclosing in functions:
-                        self._enter_function(enclosing)
-                is_match = f".{self.called(node)}".endswith(endings)
-                arguments = self._arguments_with_decorators(node, functions) if is_match else None
-                # Restore the module's scope before the caller continues.
-                self.names, self._imports = outer
-                if is_match:
-                    yield node, arguments
+                if matching_call := self._evaluate_if_named(node, enclosing_functions, endings):
+                    yield matching_call
+
+    def _evaluate_if_named(
+        self, node: ast.Call, enclosing_functions: tuple[Function, ...], endings: tuple[str, ...]
+    ) -> tuple[ast.Call, Mapping[str, Evaluated] | None] | None:
+        """Return a call and its evaluated arguments if its resolved name has one of the endings, or else None."""
+        # Work on a copy of the module's scope, so that local names don't leak into it.
+        module_scope = self.names, self._imports
+        self.names = dict(self.names)
+        self._imports = dict(self._imports)
+
+        matches_globally = f".{self.called(node)}".endswith(endings)
+        is_unrelated_global = not matches_globally and self._leftmost_name(node.func) in self.names
+        if not is_unrelated_global:
+            for function in enclosing_functions:
+                self._enter_function(function)
+        matches_locally = f".{self.called(node)}".endswith(endings)
+        arguments = self._arguments_with_decorators(node, enclosing_functions) if matches_locally else None
+
+        self.names, self._imports = module_scope
+        return (node, arguments) if matches_locally else None
 
     def _arguments_with_decorators(
         self, node: ast.Call, functions: tuple[Function, ...]

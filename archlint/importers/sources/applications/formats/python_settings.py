@@ -36,6 +36,7 @@ def value_at(names: Mapping[str, Evaluated], key: str, use: LibraryUse) -> Value
         return None
     origin = evaluated.origin or use.origin
     if key in names:
+        # An unresolved name is normally unknown, but in `poolclass=NullPool` the name itself is the value.
         is_pool_class = isinstance(evaluated.value, Name) and evaluated.value.dotted.endswith("Pool")
         return Value(evaluated.value.dotted if is_pool_class else evaluated.text, origin)
     if isinstance(evaluated.value, dict):
@@ -52,6 +53,7 @@ def file(use: LibraryUse) -> Lookup:
     if text is None:
         return lambda _: None
     module = modules_of(use.application).of(text)
+    # An open module may have names that were not read, so a missing key is unknown rather than unset.
     return by_key(use, lambda key: value_at(module.names, key, use) or (use.unknown if module.is_open else None))
 
 
@@ -62,25 +64,29 @@ def constructor_sites(use: LibraryUse) -> Iterator[tuple[Module, LibraryUse, Map
         return
     # A constructor is a function, an upper-case setting that holds the options, or a keyword such as `options=`.
     constructors = use.library.constructors
-    words: dict[str, None] = {}
+    search_words: dict[str, None] = {}
     for name in constructors:
         word = name.rpartition(".")[2]
         is_function = not name.endswith("=") and not name.isupper()
-        words[f"{word}(" if is_function else word] = None
-    for text in code.having(use.library.used if use.library.calls == "python-sites" else words):
+        search_words[f"{word}(" if is_function else word] = None
+    for text in code.having(use.library.used if use.library.calls == "python-sites" else search_words):
         if use.sources is not None and text not in use.sources:
             continue
         module = modules_of(use.application).of(text)
         for node, arguments in module.calls(constructors):
             yield module, LibraryUse(use.application, use.library, module.place(node), use.version), arguments
-        for name in constructors:
-            if name.isupper() and name in text.code:
-                for options in module.assigned(name):
-                    yield module, use, options.value if isinstance(options.value, dict) else None
-        for name in constructors:
-            if name.endswith("=") and name in text.code:
-                for options in module.keywords(name.removesuffix("=")):
-                    yield module, use, options.value if isinstance(options.value, dict) else None
+        for options in _option_values(module, constructors):
+            yield module, use, options.value if isinstance(options.value, dict) else None
+
+
+def _option_values(module: Module, names: tuple[str, ...]) -> Iterator[Evaluated]:
+    """Yield the values that a module assigns to names like `ENGINE_OPTIONS`, or passes for names like `options=`."""
+    for name in names:
+        if name.isupper() and name in module.text.code:
+            yield from module.assigned(name)
+    for name in names:
+        if name.endswith("=") and name in module.text.code:
+            yield from module.keywords(name.removesuffix("="))
 
 
 def call(use: LibraryUse) -> Lookup:
@@ -116,39 +122,48 @@ def celery(use: LibraryUse) -> Lookup:
     """Return a lookup of Celery's settings: from `config_from_object`, then what the source sets on the app."""
     code = use.application.code
     modules = modules_of(use.application)
-    texts = code.having(("Celery(",)) if code else []
-    if len(texts) != 1:
+    app_files = code.having(("Celery(",)) if code else []
+    if len(app_files) != 1:
         return unknown_lookup(use)
-    module = modules.of(texts[0])
-    names = {
+    module = modules.of(app_files[0])
+    settings = {
         name: evaluated for _, arguments in module.calls(("Celery",)) for name, evaluated in (arguments or {}).items()
     }
-    configured = list(module.calls(("config_from_object",)))
-    for _, arguments in configured:
-        config_object = (arguments or {}).get("0", Evaluated()).value
-        dotted = (config_object.dotted if isinstance(config_object, Name) else str(config_object)).replace(":", ".")
-        config_module = modules.django_settings if dotted.endswith("conf.settings") else modules.named(dotted)
-        if config_module is None:
+    object_calls = list(module.calls(("config_from_object",)))
+    for _, arguments in object_calls:
+        object_settings = _celery_config_object(arguments or {}, modules)
+        if object_settings is None:
             return unknown_lookup(use)
-        prefix = f"{(arguments or {}).get('namespace', Evaluated('celery')).text.lower()}_"
-        names |= {name.lower().removeprefix(prefix): evaluated for name, evaluated in config_module.names.items()}
-    names |= {name.lower().removeprefix("celery_"): evaluated for name, evaluated in module.attributes.items()}
-    config_calls = (
+        settings |= object_settings
+    settings |= {name.lower().removeprefix("celery_"): evaluated for name, evaluated in module.attributes.items()}
+    written_calls = (
         sum(text.code.count(word) for word in _CONFIGURES_CELERY for text in code.having((word,))) if code else 0
     )
     is_updated = bool(module.attributes) and ".conf.update(" in module.text.code
-    evaluated_calls = len(configured) + int(is_updated)
+    evaluated_calls = len(object_calls) + int(is_updated)
     # A configuration call that wasn't evaluated may set anything.
-    if "conf" in module.attributes or config_calls > evaluated_calls:
+    if "conf" in module.attributes or written_calls > evaluated_calls:
         return unknown_lookup(use)
 
-    names |= _settings_of_longest_task(use, names)
+    settings |= _settings_of_longest_task(use, settings)
 
     def value_of_key(key: str) -> Value | None:
-        value = value_at(names, key, use)
+        value = value_at(settings, key, use)
         return None if value is not None and value.text == "none" else value
 
     return by_key(use, value_of_key)
+
+
+def _celery_config_object(arguments: Mapping[str, Evaluated], modules: Modules) -> dict[str, Evaluated] | None:
+    """Return the settings that `config_from_object` loads, without their prefix, or None if its module isn't found."""
+    first_argument = arguments.get("0", Evaluated()).value
+    reference = first_argument.dotted if isinstance(first_argument, Name) else str(first_argument)
+    dotted = reference.replace(":", ".")  # as in `django.conf:settings`
+    module = modules.django_settings if dotted.endswith("conf.settings") else modules.named(dotted)
+    if module is None:
+        return None
+    namespace = arguments.get("namespace", Evaluated("celery")).text.lower()
+    return {name.lower().removeprefix(f"{namespace}_"): evaluated for name, evaluated in module.names.items()}
 
 
 def _settings_of_longest_task(use: LibraryUse, names: Mapping[str, Evaluated]) -> dict[str, Evaluated]:

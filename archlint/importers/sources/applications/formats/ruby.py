@@ -15,7 +15,7 @@ from archlint.importers.sources.applications.formats.lookups import (
     unknown_lookup,
 )
 from archlint.importers.sources.applications.texts import Text
-from archlint.production.parts import UNKNOWN_TEXT, Part, SourceError
+from archlint.production.parts import UNKNOWN_TEXT, Origin, Part, SourceError
 from archlint.production.programs import Environment, Value
 
 _STATEMENT = re.compile(r"@?([A-Za-z_]\w*+)\s*+(=(?!=))?(.*)")
@@ -64,28 +64,39 @@ def _read_puma_directives(text: Text, evaluator: Evaluator) -> dict[str, Value]:
             del blocks[-1:]
         else:
             statement, *modifier = _MODIFIER.split(line, maxsplit=1)
-            opens = _OPENS.search(line) is not None
-            states = [
-                *blocks,
-                _branch_is_taken(modifier[0], modifier[1], evaluator) if modifier and not opens else True,
-            ]
-            # The groups are the name, the `=` of an assignment, and the value or arguments.
-            if False not in states and (match := _STATEMENT.fullmatch(statement)):
-                evaluated = Evaluated() if None in states or opens else evaluator.of_other(match[3])
-                last = evaluated.value[-1] if isinstance(evaluated.value, list) and evaluated.value else evaluated
-                origin = last.origin or evaluator.at
-                if match[2]:
-                    evaluator.names[match[1]] = Evaluated(evaluated.value, origin)
-                else:
-                    values[match[1]] = Value(evaluated.text, origin)
-            if opens:
+            opens_block = _OPENS.search(line) is not None
+            conditions = list(blocks)
+            if modifier and not opens_block:  # as in `workers 2 if production`
+                keyword, condition = modifier
+                conditions.append(_branch_is_taken(keyword, condition, evaluator))
+            if False not in conditions:
+                is_certain = None not in conditions and not opens_block
+                values |= _run_puma_statement(statement, evaluator, evaluator.at, is_certain=is_certain)
+            if opens_block:
                 blocks.append(None)
     return values
 
 
+def _run_puma_statement(
+    statement: str, evaluator: Evaluator, line_origin: Origin, *, is_certain: bool
+) -> dict[str, Value]:
+    """Return `{name: arguments}` for a directive such as `threads 1, 5`. An assignment only binds its variable."""
+    match = _STATEMENT.fullmatch(statement)
+    if match is None:
+        return {}
+    name, equals_sign, expression = match.groups()
+    evaluated = evaluator.of_source_text(expression) if is_certain else Evaluated()
+    last_argument = evaluated.value[-1] if isinstance(evaluated.value, list) and evaluated.value else evaluated
+    origin = last_argument.origin or line_origin
+    if equals_sign:
+        evaluator.names[name] = Evaluated(evaluated.value, origin)
+        return {}
+    return {name: Value(evaluated.text, origin)}
+
+
 def _branch_is_taken(keyword: str, condition: str, evaluator: Evaluator) -> bool | None:
     """Return whether an `if` or `unless` runs its body, or None if that is unknown."""
-    holds = evaluator.of_other(condition).truth
+    holds = evaluator.of_source_text(condition).truth
     return None if holds is None else holds == (keyword == "if")
 
 
@@ -95,8 +106,10 @@ def rails_yaml(use: LibraryUse) -> Lookup:
     Of several databases, the primary one is used.
     """
     text = configuration_file(use)
+    # `database.yml` is required and has only sections. A worker's file, such as `sidekiq.yml`, is optional.
+    is_database_file = bool(use.library.calls)
     if text is None:
-        return unknown_lookup(use) if use.library.calls else lambda _: None
+        return unknown_lookup(use) if is_database_file else lambda _: None
     try:
         documents = read_template(text.file) if text.is_known else ()
     except SourceError:
@@ -105,30 +118,43 @@ def rails_yaml(use: LibraryUse) -> Lookup:
         return unknown_lookup(use)
     top = documents[0]
     evaluator = _evaluator(use)
-    name = rails_environment(use)
-    # Evaluate assignments such as `<% size = 5 %>`, which later tags may use.
-    for tag in _TAG.finditer(text.text):
-        if not tag[1] and (assigned := _STATEMENT.fullmatch(tag[2].strip())) and assigned[2]:
-            evaluator.names[assigned[1]] = (
-                Evaluated() if _is_conditional(text, tag.start()) else evaluator.of_other(assigned[3])
-            )
-    section = _string_or_symbol_entry(top, name)
-    databases = [part for part in section.values() if part["adapter"] or part["url"]]
-    if databases and not section["adapter"].text():
-        section = section["primary"] if section["primary"].is_mapping else databases[0]
+    _run_erb_assignments(text, evaluator)
+    section = _environment_section(top, rails_environment(use))
 
     # Without a section for the environment, only DATABASE_URL applies, unless ERB code generates the section.
-    is_complete = section or not use.library.calls or (top.is_mapping and not re.search(r"(?m)^<%", text.text))
+    is_complete = section or not is_database_file or (top.is_mapping and not re.search(r"(?m)^<%", text.text))
 
     def value_of_key(key: str) -> Value | None:
         part = _string_or_symbol_entry(section, key)
-        if not part and not use.library.calls:
+        if not part and not is_database_file:
             part = _string_or_symbol_entry(top, key)
         if part:
             return _render_erb_value(part, text, evaluator)
         return None if is_complete else use.unknown
 
     return by_key(use, value_of_key)
+
+
+def _run_erb_assignments(text: Text, evaluator: Evaluator) -> None:
+    """Bind the variables of tags such as `<% size = 5 %>`. One that is assigned under a condition is unknown."""
+    for tag in _TAG.finditer(text.text):
+        prints, code = tag.groups()
+        statement = None if prints else _STATEMENT.fullmatch(code.strip())
+        if statement is None:
+            continue
+        name, equals_sign, expression = statement.groups()
+        if equals_sign:
+            is_conditional = _is_conditional(text, tag.start())
+            evaluator.names[name] = Evaluated() if is_conditional else evaluator.of_source_text(expression)
+
+
+def _environment_section(document: Part, environment: str) -> Part:
+    """Return an environment's section. If that lists several databases, return the primary or first one."""
+    section = _string_or_symbol_entry(document, environment)
+    databases = [part for part in section.values() if part["adapter"] or part["url"]]
+    if databases and not section["adapter"].text():
+        return section["primary"] if section["primary"].is_mapping else databases[0]
+    return section
 
 
 def _string_or_symbol_entry(part: Part, key: str) -> Part:
@@ -148,7 +174,9 @@ def _render_erb_value(part: Part, text: Text, evaluator: Evaluator) -> Value | N
     if not part.is_unknown and UNKNOWN_TEXT not in (part.text() or ""):
         return Value(Value.of(part).text, evaluator.at)
     # The parsed value has lost its ERB tags, so read the source line after the key.
-    line = text.text[key.end : key.end + 600].partition("\n")[0].lstrip(": ").partition(" # ")[0].strip().strip("\"'")
+    after_key = text.text[key.end : key.end + 600].partition("\n")[0].lstrip(": ")
+    without_comment = after_key.partition(" # ")[0]
+    line = without_comment.strip().strip("\"'")
     is_at_its_key = text.text[key.start : key.end].lstrip(":") == str(part.name).lstrip(":")
     if not is_at_its_key or not line or _is_conditional(text, key.start):
         return Value(UNKNOWN_TEXT, evaluator.at)
@@ -156,8 +184,10 @@ def _render_erb_value(part: Part, text: Text, evaluator: Evaluator) -> Value | N
 
     def render_tag(tag: re.Match[str]) -> str:
         """Return what an ERB tag prints. Only `<%= ... %>` is evaluated, so any other tag is unknown."""
-        printed.append(evaluator.of_other(tag[2]) if tag[1] else Evaluated())
-        return "" if printed[-1].value is None else printed[-1].text
+        prints, code = tag.groups()
+        result = evaluator.of_source_text(code) if prints else Evaluated()
+        printed.append(result)
+        return "" if result.value is None else result.text
 
     rendered = _TAG.sub(render_tag, line)
     origin = next((evaluated.origin for evaluated in printed if evaluated.origin), evaluator.at)

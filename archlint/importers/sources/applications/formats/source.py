@@ -13,7 +13,7 @@ from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT
 from archlint.production.programs import Value
 
 _MARK = re.compile(r"""[(\[{)\]},;\n]|"[^"\n]{0,300}"|'[^'\n]{0,300}'|//""")
-_SETS = r"""["']?[ \t]{0,40}(?:(\()|:=|=>|=(?!=)|:|,)"""
+_ASSIGNMENT_OR_CALL = r"""["']?[ \t]{0,40}(?:(\()|:=|=>|=(?!=)|:|,)"""
 _MAX_LENGTH = 4000
 _SETTINGS_NAME = re.compile(r"conf|cfg|setting|env|const", re.IGNORECASE)
 _GO_TAGS = re.compile(r'[ \t]{1,80}[\w.]{1,40}[ \t]{1,80}`[^`\n]{0,200}env(?:config)?:"(\w{1,80})[^`\n]{0,200}`')
@@ -49,48 +49,49 @@ class _Constants(Evaluator):
 
     def named(self, name: str) -> Evaluated:
         """Return the value of a name that is assigned once or is read from `process.env`, or else a `Name`."""
-        if name not in self.names:
-            # The placeholder ends the recursion if the name refers to itself.
-            self.names[name] = Evaluated(Name(name))
-            if destructured := _destructured_from_env(name, self._text):
-                self.names[name] = self.of_other(f"os.getenv('{name}', {destructured[1] or None})")
-                return self.names[name]
-            assignment = rf"(?<![\w.]){re.escape(name)}(?:[ ]?[:,][ ]?\w{{1,20}})?[ \t]{{0,40}}:?=(?![=>])"
-            places = [(self._text, match.end()) for match in re.finditer(assignment, self._text.code)]
-            if not places and name.isupper():
-                places = [
-                    (text, match.end())
-                    for text in self._config_files_with(name)
-                    for match in re.finditer(assignment, text.code)
-                ]
-            value = self._evaluate_if_single([_expression_at(text, offset) for text, offset in places])
-            if places and (value.value is not UNKNOWN or not _SETTINGS_NAME.search(name)):
-                self.names[name] = value
+        if name in self.names:
+            return self.names[name]
+        self.names[name] = Evaluated(Name(name))  # ends the recursion if the name refers to itself
+        if destructured := _destructured_from_env(name, self._text):
+            default = destructured[1] or None
+            self.names[name] = self.of_source_text(f"os.getenv('{name}', {default})")
+        elif expressions := self._expressions_assigned_to(name):
+            evaluated = self._evaluate_if_single(expressions)
+            # An unknown `config` stays a name, so that `config.max` can still be looked up.
+            if evaluated.value is not UNKNOWN or not _SETTINGS_NAME.search(name):
+                self.names[name] = evaluated
         return self.names[name]
 
+    def _expressions_assigned_to(self, name: str) -> list[str]:
+        """Return what this file assigns to a name. An upper-case constant may be in a configuration file instead."""
+        # Matches `name =`, `name: Type =` and Go's `name, err :=`.
+        assignment = re.compile(rf"(?<![\w.]){re.escape(name)}(?:[ ]?[:,][ ]?\w{{1,20}})?[ \t]{{0,40}}:?=(?![=>])")
+        texts = [self._text]
+        if name.isupper() and not assignment.search(self._text.code):
+            texts = self._config_files_with(name)
+        return [_expression_at(text, match.end()) for text in texts for match in assignment.finditer(text.code)]
+
     def member(self, owner: Name, name: str) -> Evaluated:
-        """Evaluate a name such as `config.pool.max` by its last part, also if a Go tag binds that to a variable."""
-        plain_member = super().member(owner, name)
-        if (
-            not isinstance(plain_member.value, Name)
-            or not _SETTINGS_NAME.search(owner.dotted)
-            or plain_member.value.dotted in self.names
-        ):
-            return plain_member
+        """Evaluate a name such as `config.pool.max` from the only place in configuration code that sets `max`."""
+        unresolved = super().member(owner, name)
+        if not isinstance(unresolved.value, Name):
+            return unresolved
+        dotted = unresolved.value.dotted
+        is_being_resolved = dotted in self.names
+        if not _SETTINGS_NAME.search(owner.dotted) or is_being_resolved:
+            return unresolved
         if name.isupper() and name in self.environment.variables:
-            return self.of_other(f"os.getenv('{name}')")
-        # The placeholder ends the recursion if the name refers to itself.
-        self.names[plain_member.value.dotted] = plain_member
-        expressions = [
-            expression
-            for text in self._config_files_with(name)
-            for expression in _assigned_expressions(self._use, text, name)
-        ]
-        value = self._evaluate_if_single(
-            [expression for expression in expressions if not expression.strip().endswith(f".{name}")]
-        )
-        del self.names[plain_member.value.dotted]
-        return value if isinstance(value.value, str | int | float | Seconds) else plain_member
+            return self.of_source_text(f"os.getenv('{name}')")
+
+        self.names[dotted] = unresolved  # ends the recursion if the name refers to itself
+        expressions: list[str] = []
+        for text in self._config_files_with(name):
+            expressions += _assigned_expressions(self._use, text, name)
+        # `max: config.max` only passes the value on.
+        definitions = [expression for expression in expressions if not expression.strip().endswith(f".{name}")]
+        resolved = self._evaluate_if_single(definitions)
+        del self.names[dotted]
+        return resolved if isinstance(resolved.value, str | int | float | Seconds) else unresolved
 
     def _config_files_with(self, name: str) -> list[Text]:
         """Return the source files that mention a name and are this file or are named like configuration."""
@@ -99,7 +100,7 @@ class _Constants(Evaluator):
         return [text for text in texts if text is self._text or _SETTINGS_NAME.search(text.name)]
 
     def _evaluate_if_single(self, expressions: list[str]) -> Evaluated:
-        return self.of_other(expressions[0]) if len(expressions) == 1 else Evaluated()
+        return self.of_source_text(expressions[0]) if len(expressions) == 1 else Evaluated()
 
 
 def _destructured_from_env(name: str, text: Text) -> re.Match[str] | None:
@@ -115,10 +116,13 @@ def _expression_at(text: Text, start: int) -> str:
 def _assigned_expressions(use: LibraryUse, text: Text, name: str) -> Iterator[str]:
     """Yield the source of each expression that sets the key or field `name` in a file."""
     for match in re.finditer(rf"""(?<![\w$]){re.escape(name)}\b(["']?[ \t]{{0,40}}[:=](?![=>]))?""", text.code):
+        is_assigned = bool(match[1])  # a `:` or `=` follows the name
         if tags := _GO_TAGS.match(text.code, match.end()):
-            default = _TAGGED_DEFAULT.search(tags[0])
-            yield f"env('{tags[1]}', '{default[1] if default else UNKNOWN_TEXT}')"
-        elif match[1] and _applies_to_environment(use, text, match.start()):
+            # A Go field with the tags `env:"SIZE" default:"5"` becomes `env('SIZE', '5')`.
+            all_tags, variable = tags.group(0, 1)
+            default = _TAGGED_DEFAULT.search(all_tags)
+            yield f"env('{variable}', '{default[1] if default else UNKNOWN_TEXT}')"
+        elif is_assigned and _applies_to_environment(use, text, match.start()):
             # If the file loads more configuration, the value may only be a default. An empty expression is unknown.
             expression = "" if _LOADS_MORE.search(text.code) else _expression_at(text, match.end())
             if expression.strip() not in ("number", "string"):  # TypeScript types
@@ -130,33 +134,46 @@ def _applies_to_environment(use: LibraryUse, text: Text, offset: int) -> bool:
     node_env = use.application.environment.variables.get("NODE_ENV")
     environment = node_env.text if node_env is not None and node_env.is_known else "production"
     sections = _SECTION.finditer(text.code, max(0, offset - _MAX_LENGTH), offset)
-    return all(
-        section[1] == environment or expression_end(text.code, section.end(), "") < offset for section in sections
-    )
+    for section in sections:
+        section_name = section[1]
+        if section_name != environment and offset <= expression_end(text.code, section.end(), stops=""):
+            return False
+    return True
 
 
 def evaluate_in_file(use: LibraryUse, text: Text, expression: str) -> Evaluated:
     """Evaluate an expression with the constants of a source file."""
-    return _Constants(use, text).of_other(expression)
+    return _Constants(use, text).of_source_text(expression)
 
 
 def _values_of_key(use: LibraryUse, text: Text, key: str, start: int, end: int) -> Iterator[Value]:
     """Yield the value of each mention of a key in a span of source. It is unknown where none is set: `{ max }`."""
     code = text.code
-    for match in re.compile(rf"(?<![\w-]){re.escape(key)}(?![\w.-])(?:{_SETS})?").finditer(code, start, end):
+    for match in re.compile(rf"(?<![\w-]){re.escape(key)}(?![\w.-])(?:{_ASSIGNMENT_OR_CALL})?").finditer(
+        code, start, end
+    ):
         evaluator = _Constants(use, text)
-        evaluator.at = origin = text.origin(match.start(), match.start() + len(key))
-        is_set = len(match[0]) > len(key)
-        is_call = bool(match[1])
-        stops = "" if is_call else ",;\n"
-        expression = code[match.end() : expression_end(code, match.end(), stops)] if is_set else ""
-        if is_call and "=>" in expression and "," in expression:  # a count, and a function for the waits
-            expression = expression[: expression_end(expression, 0, ",")]
-        value = evaluator.of_other(expression) if expression.strip() else Evaluated()
+        origin = text.origin(match.start(), match.start() + len(key))
+        evaluator.at = origin
+        is_set = len(match.group()) > len(key)
+        opening_bracket = match[1]
+        expression = _value_expression(code, match.end(), is_call=bool(opening_bracket)) if is_set else ""
+        value = evaluator.of_source_text(expression) if expression.strip() else Evaluated()
+        # An unresolved name is normally unknown, but one such as `exponentialDelay` is itself the value.
         is_backoff_name = isinstance(value.value, Name) and value.value.dotted.lower().endswith(
             ("delay", "exponential")
         )
         yield Value(value.value.dotted if is_backoff_name else value.text, value.origin or origin)
+
+
+def _value_expression(code: str, start: int, *, is_call: bool) -> str:
+    """Return the source of the value at `start`, in `key: value` or in the call `key(value)`."""
+    if not is_call:
+        return code[start : expression_end(code, start)]
+    arguments = code[start : expression_end(code, start, stops="")]
+    if "=>" in arguments and "," in arguments:  # keep only the count in `Retry(3, attempt => delay)`
+        return arguments[: expression_end(arguments, 0, stops=",")]
+    return arguments
 
 
 def _constructor_argument_spans(use: LibraryUse, texts: list[Text]) -> Iterator[tuple[Text, int, int]]:
@@ -164,58 +181,74 @@ def _constructor_argument_spans(use: LibraryUse, texts: list[Text]) -> Iterator[
     for text in texts:
         for name in use.library.constructors:
             for match in re.finditer(rf"{re.escape(name)}(?![\w.])\s{{0,4}}([({{])?", text.code):
-                # Group 1 is the opening bracket. Only a `retry` call may omit it.
-                if (match[1] or name.endswith("retry")) and _applies_to_environment(use, text, match.start()):
-                    end = expression_end(text.code, match.end(), "" if match[1] else "\n")
-                    while not match[1] and end < len(text.code) and text.code[match.end() : end].rstrip().endswith(","):
-                        end = expression_end(text.code, end + 1, "\n")  # in Ruby, a comma continues the line
-                    yield text, match.end(), end
+                # Only a Ruby call such as `request :retry, max: 2` may omit the bracket.
+                has_bracket = bool(match[1])
+                if (has_bracket or name.endswith("retry")) and _applies_to_environment(use, text, match.start()):
+                    yield text, match.end(), _arguments_end(text.code, match.end(), has_bracket=has_bracket)
+
+
+def _arguments_end(code: str, start: int, *, has_bracket: bool) -> int:
+    """Return where a call's arguments end: at the closing bracket, or else on the first line without a final comma."""
+    if has_bracket:
+        return expression_end(code, start, stops="")
+    end = expression_end(code, start, stops="\n")
+    while end < len(code) and code[start:end].rstrip().endswith(","):
+        end = expression_end(code, end + 1, stops="\n")
+    return end
 
 
 def source(use: LibraryUse) -> Lookup:
-    """Return a lookup of settings in source code: in later assignments, or in the constructors' arguments."""
+    """Return a lookup of settings in source code: around the library's constructors, or anywhere if it has none."""
+    if use.library.constructors:
+        return by_key(use, lambda key: _value_near_constructors(use, key))
+    return by_key(use, lambda key: _value_anywhere(use, key))
+
+
+def _client_files_with(use: LibraryUse, words: tuple[str, ...]) -> list[Text]:
+    """Return the source files that contain one of the words, limited to the client's own files if those are known."""
     code = use.application.code
-    constructors = use.library.constructors
+    texts = code.having(words) if code else []
+    return [text for text in texts if use.sources is None or text in use.sources]
 
-    def sources_with(words: tuple[str, ...]) -> list[Text]:
-        return [text for text in (code.having(words) if code else []) if use.sources is None or text in use.sources]
 
-    def value_of_key(key: str) -> Value | None:
-        if not constructors:
-            common = common_value(
-                value for text in sources_with((key,)) for value in _values_of_key(use, text, key, 0, len(text.text))
-            )
-            if common is not None or code is None:
-                return common
-            # If only other files mention the key, they may still set it for this client.
-            mentions = code.having((key,))
-            return Value(UNKNOWN_TEXT, mentions[0].origin()) if mentions else None
-        assignment = re.compile(rf"\.({re.escape(key)})[ \t]{{0,40}}=(?!=)")
-        texts = sources_with(constructors)
-        assigned = (
-            value
-            for text in (() if key.isalpha() and key.islower() else texts)  # any object may have a `max`
-            for match in assignment.finditer(text.code)
-            for value in _values_of_key(use, text, key, match.start(1), match.end())
-        )
-        return common_value(assigned) or common_value(
-            _value_in_arguments(use, key, *span) for span in _constructor_argument_spans(use, texts)
-        )
+def _value_anywhere(use: LibraryUse, key: str) -> Value | None:
+    """Return the value that the client's files agree on for a key, or None if no source file mentions the key."""
+    code = use.application.code
+    texts = _client_files_with(use, (key,))
+    common = common_value(value for text in texts for value in _values_of_key(use, text, key, 0, len(text.text)))
+    if common is not None or code is None:
+        return common
+    # If only other files mention the key, they may still set it for this client.
+    mentions = code.having((key,))
+    return Value(UNKNOWN_TEXT, mentions[0].origin()) if mentions else None
 
-    return by_key(use, value_of_key)
+
+def _value_near_constructors(use: LibraryUse, key: str) -> Value | None:
+    """Return a key's value from assignments such as `pool.maxSize = 5`, or else from the constructors' arguments."""
+    assignment = re.compile(rf"\.({re.escape(key)})[ \t]{{0,40}}=(?!=)")
+    texts = _client_files_with(use, use.library.constructors)
+    assigned: list[Value] = []
+    is_generic_word = key.isalpha() and key.islower()  # any object may have a `max`
+    if not is_generic_word:
+        for text in texts:
+            for match in assignment.finditer(text.code):
+                assigned += _values_of_key(use, text, key, match.start(1), match.end())
+    return common_value(assigned) or common_value(
+        _value_in_arguments(use, key, text, start, end) for text, start, end in _constructor_argument_spans(use, texts)
+    )
 
 
 def _value_in_arguments(use: LibraryUse, key: str, text: Text, start: int, end: int) -> Value | None:
     """Return a key's value in a constructor's arguments, or in the options object that they name, or None."""
     value = common_value(_values_of_key(use, text, key, start, end))
     arguments = text.code[start:end]
-    # The options are spread from another object, or passed as a variable.
-    has_options_elsewhere = (
-        "..." in arguments or "**" in arguments or (arguments.strip() and not {":", "{"} & set(arguments))
-    )
+    is_spread = "..." in arguments or "**" in arguments
+    is_variable = bool(arguments.strip()) and ":" not in arguments and "{" not in arguments
+    has_options_elsewhere = is_spread or is_variable
     passes_only_client = use.library.calls == "named" and "," not in arguments  # axiosRetry(client)
     if value is None and has_options_elsewhere and not passes_only_client:
-        options = re.search(rf"\b{re.escape(arguments.strip(', '))}\b{_OPENS_OPTIONS}", text.code)
+        variable = arguments.strip(", ")
+        options = re.search(rf"\b{re.escape(variable)}\b{_OPENS_OPTIONS}", text.code)  # `variable = {`
         if options is None:
             return Value(UNKNOWN_TEXT, text.origin(start))
         return _value_in_arguments(use, key, text, options.end() - 1, expression_end(text.code, options.end(), ""))

@@ -11,8 +11,8 @@ from archlint.importers.sources.applications.formats.proxies import Route
 from archlint.production.parts import SourceError
 from archlint.production.programs import Value
 
-_SERVER = re.compile(r"http\.services\.([^.]{1,200})\.loadbalancer\.servers\[\d{1,3}\]\.url")
-_ROUTER = re.compile(r"http\.routers\.([^.]{1,200})\.middlewares")
+_SERVER_URL_KEY = re.compile(r"http\.services\.([^.]{1,200})\.loadbalancer\.servers\[\d{1,3}\]\.url")
+_ROUTER_MIDDLEWARES_KEY = re.compile(r"http\.routers\.([^.]{1,200})\.middlewares")
 
 
 def routes(use: LibraryUse) -> Iterator[Route]:
@@ -23,17 +23,20 @@ def routes(use: LibraryUse) -> Iterator[Route]:
         for host, labels in use.application.program.labelled.items()
     }
     all_keys = configured | {key: value for labels in labels_by_host.values() for key, value in labels.items()}
+    # A file that could not be read may set anything.
     unknown_settings = (
         {} if is_all_read else {key: use.unknown for setting in use.library.settings for key in setting.keys}
     )
     for key, address in configured.items():
-        if server := _SERVER.fullmatch(key):
+        if server := _SERVER_URL_KEY.fullmatch(key):
+            service = server[1]
             service_keys = {
-                name: value for name, value in configured.items() if _belongs_to_service(name, server[1], configured)
+                name: value for name, value in configured.items() if _belongs_to_service(name, service, configured)
             }
             yield address, unknown_settings | _settings_of_service(service_keys, all_keys)
     for host, labels in labels_by_host.items():
-        yield Value(host, next(iter(labels.values())).origin), unknown_settings | _settings_of_service(labels, all_keys)
+        first_label = next(iter(labels.values()))
+        yield Value(host, first_label.origin), unknown_settings | _settings_of_service(labels, all_keys)
 
 
 def _read_configuration(use: LibraryUse) -> tuple[dict[str, Value], bool]:
@@ -57,7 +60,7 @@ def _read_configuration(use: LibraryUse) -> tuple[dict[str, Value], bool]:
 
 def _belongs_to_service(key: str, service: str, files: Mapping[str, Value]) -> bool:
     """Return whether a key configures a service, or lists the middlewares of a router to that service."""
-    router = _ROUTER.fullmatch(key)
+    router = _ROUTER_MIDDLEWARES_KEY.fullmatch(key)
     target = files.get(f"http.routers.{router[1]}.service") if router else None
     return key.startswith(f"http.services.{service}.") or (target is not None and _names(target) == [service])
 
@@ -72,7 +75,7 @@ def _settings_of_service(service_keys: Mapping[str, Value], all_keys: Mapping[st
     middlewares = []
     transports = []
     for key, value in service_keys.items():
-        if _ROUTER.fullmatch(key):
+        if _ROUTER_MIDDLEWARES_KEY.fullmatch(key):
             middlewares += _names(value)
         elif key.endswith(".serverstransport"):
             transports += _names(value)

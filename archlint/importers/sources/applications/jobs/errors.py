@@ -50,4 +50,5 @@ def _errors_after_handlers(error: ErrorClasses, handlers: Iterable[Handler]) -> 
 
 def _raised_by_name(source: str) -> list[ErrorClasses]:
     """Return the errors that `raise` statements in the source name."""
+    # An error is the set of classes that catch it: its own, and catch-all classes such as `Exception`.
     return [ANY_ERROR | {name} for name in _RAISED.findall(source)]

@@ -27,7 +27,10 @@ def changes_with_each_attempt(key: str, function: Function, library: PaymentLibr
 
 
 def _parts_of(source: str, function: Function) -> list[str]:
-    """Return the subexpressions that certainly go into the value of an expression."""
+    """Return the subexpressions that certainly go into the value of an expression.
+
+    These are a variable's value, `a` in `f"{a}"` or `str(a)`, and both terms of `a + b`, but neither side of `a or b`.
+    """
     if source.isidentifier():
         return [function.local_value(source)]
     if _TEMPLATE.fullmatch(source):

@@ -77,8 +77,10 @@ def _pays_without_key(chain: Chain, method: PaymentMethod, library: PaymentLibra
         return False
     if _is_given(library.key, keywords) and not changes_with_each_attempt(keywords[library.key], function, library):
         return False
-    if method.only_with and not _is_given(method.only_with, keywords):
+    argument_that_moves_money = method.only_with
+    if argument_that_moves_money and not _is_given(argument_that_moves_money, keywords):
         return False
+    # Paying out the whole balance is safe to repeat, because a second run finds it empty.
     return not _pays_the_balance(chain, keywords, library)
 
 
@@ -102,13 +104,18 @@ def _pays_the_balance(chain: Chain, keywords: Mapping[str, str], library: Paymen
 def _can_follow_payment(retry: Retry, chain: Chain, library: PaymentLibrary) -> bool:
     """Return whether a retry can be triggered after the provider has moved the money."""
     _, call_of_job = chain[0]
-    start = call_of_job.span.start
-    if retry.follows:
+    payment_offset = call_of_job.span.start
+    repeated_statements = retry.follows  # set only for a `retry()` that needs no error
+    if repeated_statements:
         # No response is lost here, so a called function could detect the earlier payment. Only direct calls count.
-        return len(chain) == 1 and any(step.start <= start < step.end for step in retry.follows)
-    if retry.guarded is not None and not retry.guarded.start <= start < retry.guarded.end:
+        is_direct_call = len(chain) == 1
+        return is_direct_call and any(
+            statement.start <= payment_offset < statement.end for statement in repeated_statements
+        )
+    if retry.guarded is not None and not retry.guarded.start <= payment_offset < retry.guarded.end:
         # The payment is outside the `try` block, so it is only repeated if it comes before it.
-        return start < retry.guarded.start
+        return payment_offset < retry.guarded.start
     blocks = (block for _, call in reversed(chain) for block in call.blocks())
     errors = errors_after_payment(blocks, library)
-    return any(error & retry.errors and not error & retry.excluded for error in errors)
+    # Each error is the set of class names that catch it.
+    return any(classes & retry.errors and not classes & retry.excluded for classes in errors)

@@ -142,7 +142,7 @@ def _retries_without_error(task: _Task) -> Iterator[Retry]:
             continue
         steps = tuple(map(scope.span, steps_before(node, function.parents)))
         if steps and not _NO_RETRIES.search(scope.source(node)):
-            yield Retry(scope.span(node.func), "retried by `retry()`", frozenset(), follows=steps)
+            yield Retry(scope.span(node.func), "retried by `retry()`", errors=frozenset(), follows=steps)
 
 
 def _retries_in(block: ast.Try, function: Scope) -> Iterator[Retry]:

@@ -70,6 +70,7 @@ class Scope:
 
     @cached_property
     def _line_starts(self) -> list[int]:
+        """Return the offset at which each line of the file starts. Inner scopes share the list of their module."""
         if self.outer is not None:
             return self.outer._line_starts
         return [0, *accumulate(map(len, StringIO(self.text.text, newline="")))]
@@ -147,11 +148,15 @@ class Scope:
                 return self._module_or_name(f"{owner}.{name}") if owner else ""
             case ast.Call(func=function):
                 called = self.resolve(function, steps + 1)
+                # An instance is treated as its class. What one of the application's functions returns is unknown.
                 return called if isinstance(called, str) or isinstance(called.node, ast.ClassDef) else ""
         return ""
 
     def member(self, name: str, steps: int = 0) -> Scope | str:
-        """Resolve an attribute of this class or module, like `resolve`."""
+        """Resolve an attribute to a scope of the application or a library's dotted name, or "" if it is unknown.
+
+        It may be bound in the class or module, in a base class, as `self.name` in `__init__`, or be a submodule.
+        """
         # A function has no members: `task.delay` does not run it in this job.
         if isinstance(self.node, Definition) or steps > _MAX_STEPS:
             return ""
@@ -162,7 +167,7 @@ class Scope:
                 if f"self.{name}" in constructor.bindings:
                     return constructor._resolve_binding(f"self.{name}", steps + 1)
         is_package = self.outer is None and self.text.name.endswith("__init__.py")
-        return (self._modules.named(name, self.text, 1) or "") if is_package else ""
+        return (self._modules.named(name, self.text, level=1) or "") if is_package else ""
 
     def ancestors(self, steps: int = 0) -> list[Scope]:
         """Return this scope, followed by its base classes in the application."""
@@ -170,6 +175,7 @@ class Scope:
         for scope in ancestors:
             if isinstance(scope.node, ast.ClassDef):
                 for base in scope.node.bases:
+                    # A base class uses up several steps of the recursion limit, so that circular inheritance ends soon.
                     parent = (scope.outer or scope).resolve(base, steps + MAX_ALIASES)
                     if isinstance(parent, Scope) and parent not in ancestors:
                         ancestors.append(parent)
@@ -185,12 +191,14 @@ class Scope:
         return self.inner(node) if isinstance(node, Definition | ast.ClassDef) else self.resolve(node, steps)
 
     def _resolve_import(self, name: str, statement: ast.Import | ast.ImportFrom, steps: int) -> Scope | str:
+        """Resolve an imported name to a scope of the application or a library's dotted name, or "" if it is unknown."""
         alias = next(alias for alias in statement.names if _bound_name(alias) == name)
         if isinstance(statement, ast.Import):
             return self._module_or_name(alias.name if alias.asname else name)
         module = self._modules.named(statement.module or "", self.text, statement.level)
         if module is not None and module is not self:
             return module.member(alias.name, steps + 1)
+        # The name may be a submodule, as in `from . import tasks`, or belong to a library.
         dotted = f"{statement.module or ''}.{alias.name}".lstrip(".")
         if statement.level:
             return self._modules.named(dotted, self.text, statement.level) or ""

@@ -16,12 +16,16 @@ def steps_before(retry: ast.Call, parents: dict[ast.AST, ast.AST]) -> Iterator[a
     node: ast.AST = retry
     while (parent := parents.get(node)) is not None:
         for statement in reversed(_earlier_siblings(node, parent)):
-            if condition_names & _names_outside_arguments(statement):
+            feeds_a_condition = bool(condition_names & _names_outside_arguments(statement))
+            if feeds_a_condition:
                 condition_names |= {name.id for name in ast.walk(statement) if isinstance(name, ast.Name)}
             elif _may_return_or_raise(statement):  # such as `if charge.paid: return`, a condition of all that follows
                 condition_names |= _names_outside_arguments(statement)
-            elif not any(isinstance(inner, ast.If | ast.For) for inner in ast.walk(statement)):
-                yield statement
+            else:
+                may_be_skipped = any(isinstance(inner, ast.If | ast.For) for inner in ast.walk(statement))
+                if not may_be_skipped:
+                    yield statement
+        # Stop at any other parent, such as the function itself, a loop or an `except` clause.
         if not isinstance(parent, ast.If | ast.With | ast.Try | ast.Raise | ast.Return | ast.Expr):
             return
         if isinstance(parent, ast.If):

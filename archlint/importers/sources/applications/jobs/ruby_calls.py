@@ -21,7 +21,7 @@ from archlint.importers.sources.applications.jobs.ruby_classes import (
 )
 
 RAISES_AGAIN = re.compile(r"(?<![.\w])(?:raise|fail|retry_job)\b(?![!?])")
-_SEQUENCES = ("body_statement", "begin", "then", "else", "do", "block_body")
+_STATEMENT_LISTS = ("body_statement", "begin", "then", "else", "do", "block_body")
 _ASSIGNMENTS = ("assignment", "operator_assignment")
 _VARIABLES = ("identifier", "instance_variable")
 _SERVICE_OBJECT_METHODS = ("call", "call!", "run", "run!", "execute", "perform")
@@ -32,8 +32,9 @@ _KEEPS_KEYS = ("merge", "compact", "freeze")
 
 def find_method(classes: RubyClasses, receiver: RubyClass, name: str, *, is_static: bool) -> RubyMethod | None:
     """Return the method that a call of `name` on a class or its instance runs, or None."""
+    # Methods are keyed by (name, is_static). Some calls on a class end up in an instance method.
     keys = [(name, is_static)]
-    if is_static and name in _SERVICE_OBJECT_METHODS:
+    if is_static and name in _SERVICE_OBJECT_METHODS:  # by convention, `Charge.call` runs `Charge.new.call`
         keys.append((name.rstrip("!"), False))
     if is_static and name in _RUNS_A_JOB_INLINE:
         keys.append(("perform", False))
@@ -113,6 +114,7 @@ class RubyMethod:
 
     def value_of(self, node: Node) -> tuple[RubyMethod, Node] | None:
         """Return a variable's only value, or a sibling method's result, with the method that contains it, or None."""
+        # An assignment, such as `@client ||= Client.new`, has the value of its right side.
         if node.type in _ASSIGNMENTS:
             return self, node.named_children[-1]
         name = source_of(node)
@@ -125,7 +127,8 @@ class RubyMethod:
             # A method returns its last expression, unless an explicit `return` leaves it earlier.
             if body is None or "return " in source_of(body):
                 return None
-            return method, children_of(body)[-1] if body.type == "body_statement" else body
+            last_expression = children_of(body)[-1] if body.type == "body_statement" else body
+            return method, last_expression
         values = self._assignments.get(name) or self._instance_variable_values(name)
         return (self, values[0]) if len(values) == 1 else None
 
@@ -141,7 +144,8 @@ class RubyMethod:
         if node.type in CONSTANTS:
             assigned = self.owner.constants.get(source_of(node))
             return self.path_of(assigned, depth + 1) if assigned else (source_of(node),)
-        if depth and (value := self.value_of(node)) is not None:
+        # A receiver is replaced by its value, as `client` is in `client.create`. The outermost call keeps its name.
+        if depth > 0 and (value := self.value_of(node)) is not None:
             method, expression = value
             return method.path_of(expression, depth + 1)
         if not self.is_call(node):
@@ -187,7 +191,8 @@ class RubyMethod:
         added = self.keywords_in(merged, depth)
         for target, values in self._assignments.items():
             if added is not None and target.startswith(f"{variable}["):
-                added[target.removeprefix(variable).strip("[]:\"'")] = source_of(values[0])
+                key = target.removeprefix(variable).strip("[]:\"'")  # `amount` in `params[:amount]`
+                added[key] = source_of(values[0])
         return added
 
 
@@ -238,10 +243,11 @@ class RubyCall:
 
     def _block_around(self, node: Node, parent: Node) -> Block:
         """Return the statements that may fail and the `rescue` clauses that follow a node in its parent."""
+        # `charge rescue nil` swallows every error.
         if parent.type == "rescue_modifier":
             return Block(handlers=(Handler(ANY_ERROR),))
         is_condition = parent.type in ("if", "unless") and node == parent.child_by_field_name("condition")
-        if parent.type not in _SEQUENCES and not is_condition:
+        if parent.type not in _STATEMENT_LISTS and not is_condition:
             return Block()
         following = [sibling for sibling in children_of(parent) if sibling.start_byte >= node.end_byte]
         later = tuple(

@@ -96,10 +96,10 @@ class RubyClasses:
     def __init__(self, code: Code) -> None:
         self._parser = Parser(Language(tree_sitter_ruby.language()))
         self._parsed: dict[Text, list[RubyClass]] = {}
-        self._files: dict[str, list[Text]] = {}
+        self._files_by_class_name: dict[str, list[Text]] = {}
         for text in code.sources or ():
             for name in _DEFINED.findall(text.text):
-                self._files.setdefault(name.rpartition(":")[2], []).append(text)
+                self._files_by_class_name.setdefault(name.rpartition(":")[2], []).append(text)
 
     def defined_in(self, text: Text) -> list[RubyClass]:
         """Return the classes and modules that a file defines."""
@@ -108,19 +108,22 @@ class RubyClasses:
         return self._parsed[text]
 
     def _parse_classes(self, text: Text) -> Iterator[RubyClass]:
+        """Yield each class and module of a file, including nested ones, with a full name such as `Billing::Job`."""
         # With one byte for each character, the offsets of the parser are indexes of the text.
         root = self._parser.parse(_NOT_ASCII.sub("x", text.text).encode()).root_node
         waiting: list[tuple[Node, tuple[str, ...]]] = [(root, ())]
-        for holder, outer in waiting:
+        for holder, outer_scopes in waiting:
             for node in nodes_in(holder):
                 if node.type in ("class", "module"):
-                    name = "::".join((*outer[:1], field_of(node, "name").removeprefix("::")))
-                    waiting.append((node, (name, *outer)))
-                    yield RubyClass(text, node, (name, *outer))
+                    own_name = field_of(node, "name").removeprefix("::")
+                    full_name = f"{outer_scopes[0]}::{own_name}" if outer_scopes else own_name
+                    scopes = (full_name, *outer_scopes)  # the innermost first
+                    waiting.append((node, scopes))
+                    yield RubyClass(text, node, scopes)
 
     def find(self, name: str, scopes: tuple[str, ...]) -> RubyClass | None:
         """Look up a class as Ruby does, from the innermost scope outwards. Return None if it is not defined."""
-        files = self._files.get(name.rpartition(":")[2], ())
+        files = self._files_by_class_name.get(name.rpartition(":")[2], ())
         defined = [ruby_class for text in files for ruby_class in self.defined_in(text)]
         for full_name in (*(f"{scope}::{name}" for scope in scopes), name.removeprefix("::")):
             statements = [ruby_class for ruby_class in defined if ruby_class.name == full_name]

@@ -82,7 +82,9 @@ class RubyJobs:
                     discarded |= errors
         # An error that no handler takes goes to the adapter.
         class_adapters = [adapter for ancestor in ancestors for adapter in _ADAPTER.findall(ancestor.text.code)]
-        if any("sidekiq" in adapter for adapter in class_adapters[:1] or self._adapters[-1:]):
+        # The nearest class that sets an adapter overrides the last global setting.
+        adapters_by_precedence = [*class_adapters, *reversed(self._adapters)]
+        if adapters_by_precedence and "sidekiq" in adapters_by_precedence[0]:
             yield from (replace(retry, excluded=discarded) for retry in self._sidekiq_retries(ancestors))
 
     def _sidekiq_retries(self, ancestors: list[RubyClass]) -> Iterator[Retry]:
@@ -92,7 +94,9 @@ class RubyJobs:
         for ancestor in ancestors:
             for options in reversed(ancestor.macros("sidekiq_options")):
                 if retry_option := _CLASS_RETRY_OPTION.search(source_of(options)):
-                    if _enables_retries(source_of(ancestor.constants.get(retry_option[1])) or retry_option[1]):
+                    written = retry_option[1]  # a literal, or the name of a constant
+                    retry_value = source_of(ancestor.constants.get(written)) or written
+                    if _enables_retries(retry_value):
                         yield Retry(ancestor.span(options.named_children[0]), "retried by `sidekiq_options`")
                     return
         if self._retries_by_default:
