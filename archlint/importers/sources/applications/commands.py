@@ -72,6 +72,23 @@ def _runs_its_arguments(command: Command) -> bool:
     return "entrypoint" in name or (is_wrapper and _is_server(_strip_wrappers(rest)))
 
 
+def _split_launcher(name: str, command: Command) -> tuple[Command | None, Command | None]:
+    """Return what keeps running of a program's command, and the command that it launches. Either may be None."""
+    words = command.words
+    if name == "thrust":  # a proxy, which then starts the server
+        return replace(command, words=words[:1]), replace(command, words=words[1:])
+    separators = [index for index, word in enumerate(words) if word.text == "--"]
+    if separators and not _is_server(command):  # as in `wait-for db:5432 -- puma`
+        return None, replace(command, words=words[separators[0] + 1 :])
+    if name in _WRAPPERS_WITH_OPTIONS:
+        servers = [suffix for suffix in _command_suffixes(command) if _is_server(suffix)]
+        if servers:
+            return servers[0], None
+    if _runs_its_arguments(command):
+        return None, replace(command, words=words[1:])
+    return (command if words else None), None
+
+
 def _may_forward_signals(command: Command) -> bool:
     """Return whether a command may pass a signal past a shell: a trap, or an init that signals the process group."""
     names = [posixpath.basename(word.text) for word in command.words]
@@ -160,7 +177,11 @@ class StartupTrace:
         name = program_name(command.words)
         script = self._script(command) if depth < _MAX_DEPTH and self._script_count < _MAX_SCRIPTS else None
         if script is None:
-            yield from self._follow_program(name, command, depth)
+            running, launched = _split_launcher(name, command)
+            if running is not None:
+                yield running
+            if launched is not None:
+                yield from self._follow(launched, depth + 1)
             return
         self._script_count += 1
         text, arguments = script
@@ -176,27 +197,6 @@ class StartupTrace:
             is_certain = inner.is_certain and command.is_certain
             blocking_shell = inner.behind_shell or command.behind_shell
             yield from self._follow(replace(inner, is_certain=is_certain, behind_shell=blocking_shell), depth + 1)
-
-    def _follow_program(self, name: str, command: Command, depth: int) -> Iterator[Command]:
-        """Yield what a program without a readable script runs: the command in its arguments, or else itself."""
-        words = command.words
-        if name == "thrust":  # a proxy, which then starts the server
-            yield replace(command, words=words[:1])
-            yield from self._follow(replace(command, words=words[1:]), depth + 1)
-            return
-        separators = [index for index, word in enumerate(words) if word.text == "--"]
-        if separators and not _is_server(command):  # as in `wait-for db:5432 -- puma`
-            yield from self._follow(replace(command, words=words[separators[0] + 1 :]), depth + 1)
-            return
-        if name in _WRAPPERS_WITH_OPTIONS:
-            servers = [suffix for suffix in _command_suffixes(command) if _is_server(suffix)]
-            if servers:
-                yield servers[0]
-                return
-        if _runs_its_arguments(command):
-            yield from self._follow(replace(command, words=words[1:]), depth + 1)
-        elif words:
-            yield command
 
     def _script(self, command: Command) -> tuple[Text, tuple[Value, ...]] | None:
         """Return the shell script that a command runs, with its arguments, or None. Only a script file has a name."""

@@ -266,7 +266,8 @@ class Module(Evaluator):
             elif isinstance(statement, ast.FunctionDef) and _SETTINGS_NAME.search(statement.name):  # get_settings()
                 self._record_settings_factory(statement)
             elif isinstance(statement, ast.If):
-                self._run_if(statement, is_certain=is_certain)
+                branch, is_decided = self._branch_taken(statement)
+                self.run(branch, is_certain=is_certain and is_decided)
             elif isinstance(statement, ast.Try | ast.With | ast.For | ast.While):
                 self._run_block(statement, is_certain=is_certain)
             elif isinstance(statement, ast.Expr) and isinstance(statement.value, ast.Call):
@@ -288,13 +289,12 @@ class Module(Evaluator):
         if isinstance(last, ast.Return) and last.value and (settings := self._as_settings(last.value)):
             self.names[function.name] = Evaluated(settings)
 
-    def _run_if(self, statement: ast.If, *, is_certain: bool) -> None:
-        """Run the branch that is taken, or both as uncertain if the condition is unknown."""
+    def _branch_taken(self, statement: ast.If) -> tuple[list[ast.stmt], bool]:
+        """Return the statements that an `if` runs, and whether its condition is known. If not, both branches count."""
         holds = self.of(statement.test).truth
         if holds is None:
-            self.run([*statement.body, *statement.orelse], is_certain=False)
-        else:
-            self.run(statement.body if holds else statement.orelse, is_certain=is_certain)
+            return [*statement.body, *statement.orelse], False
+        return (statement.body if holds else statement.orelse), True
 
     def _run_block(self, statement: ast.Try | ast.With | ast.For | ast.While, *, is_certain: bool) -> None:
         """Bind the names of `with ... as name`, and run the body. What a loop assigns is unknown."""
