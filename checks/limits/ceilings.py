@@ -102,7 +102,10 @@ _EFFECTS_AT_CEILING = {"crash": "crashes", "isolate": "is cut off from its peers
 
 
 def _unit_of(ceiling: Any) -> str:
-    return _UNITS.get(getattr(ceiling.max, "dimension", getattr(ceiling.use, "dimension", "")), "")
+    """Return the unit symbol of the ceiling's `max`, or else of its `use`. Plain numbers give ""."""
+    dimension_of_use = getattr(ceiling.use, "dimension", "")
+    dimension = getattr(ceiling.max, "dimension", dimension_of_use)
+    return _UNITS.get(dimension, "")
 
 
 def growing_ceilings(component: Component, analyses: Analyses, horizon: float) -> Iterator[Finding | Unknown | None]:
@@ -121,7 +124,8 @@ def growing_ceilings(component: Component, analyses: Analyses, horizon: float) -
             yield growth
             continue
         power = 2 if ceiling.scale == "quadratic" else 1
-        forecast = forecast_for(component, growth.months_to((maximum / used) ** (1 / power)), analyses.today)
+        growth_until_full = (maximum / used) ** (1 / power)
+        forecast = forecast_for(component, growth.months_to(growth_until_full), analyses.today)
         if not forecast.is_within(horizon):
             yield None
             continue
@@ -144,7 +148,7 @@ def growing_ceilings(component: Component, analyses: Analyses, horizon: float) -
             ),
             remedy=_advise_higher_ceiling(index, ceiling.name, used_later, unit) + f" {forecast.deadline}.",
             key=ceiling.name,
-            when=0 if forecast.months > SOON else None,
+            when=0 if forecast.months > SOON else None,  # a distant date ranks last
         )
 
 

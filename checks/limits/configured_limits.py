@@ -49,7 +49,9 @@ def _highest_value(breach: Breach, name: str) -> str:
     settings = stated(breach.measured.at.spec, "settings") or {}
     written = str(settings.get(name))
     if relation is not None and written.isdecimal():
-        return str(int(round(relation.at(breach.bound.amount), 3)))
+        limit_in_unit_of_setting = relation.at(breach.bound.amount)
+        # Round first, so that a floating-point 99.9999 isn't cut to 99.
+        return str(int(round(limit_in_unit_of_setting, 3)))
     if written.endswith("s") and written[:-1].isdecimal():  # Google's APIs take no other unit
         return f"{breach.bound.amount:.0f}s"
     return highest_allowed(breach)

@@ -25,7 +25,7 @@ from archlint.plugin import (
 from archlint.records import replace
 
 if TYPE_CHECKING:  # at run time, these are only imported if a manifest names a technology
-    from archlint.analysis.limits.comparison import Breach
+    from archlint.analysis.limits.comparison import Breach, Comparison
     from archlint.analysis.limits.technology_limits import Level
 
 
@@ -276,27 +276,35 @@ def _limit_findings(component: Component, analyses: Analyses, level: Level) -> I
         raise NotApplicable
     for breach in comparison.breaches:
         if breach.level == level and not _is_minimum_for_single_node(breach):
-            from archlint.checks.limits.field_targets import with_field_target
-            from archlint.checks.limits.limit_findings import finding_of
-
-            finding = finding_of(with_field_target(breach, analyses), analyses.today)
-            limit = breach.bound.limit
-            if limit.measure == "replication_factor" and limit.direction == "min":
-                from archlint.checks.limits.limit_findings import with_nodes_for_copies
-
-                finding = with_nodes_for_copies(finding, breach, comparison.compared)
-            is_chosen = level == "near" and limit.measure in _CHOSEN_MEASURES
-            if is_chosen or (finding.exposure or 0) < _trade_off_multiple(breach):
-                clears = tuple(replace(clear, severity=INFO) for clear in finding.clears)
-                finding = replace(finding, severity=INFO, clears=clears)
-            # `nodes` only stands in for the real cause: a per-node setting, which has no line if left at its default.
-            yield replace(finding, stands_in=True) if level == "quota" and finding.field == "nodes" else finding
+            yield _breach_finding(breach, comparison, analyses)
     if level == "hard" and comparison.configured:
         from archlint.checks.limits.configured_limits import configured_value_finding
 
         yield from map(configured_value_finding, comparison.configured)
     if comparison.unknown[level]:
         raise Unknown(*comparison.unknown[level])
+
+
+def _breach_finding(breach: Breach, comparison: Comparison, analyses: Analyses) -> Finding:
+    """Return the finding for one breach. `comparison` has the component's usage of all its limits."""
+    from archlint.checks.limits.field_targets import with_field_target
+    from archlint.checks.limits.limit_findings import finding_of, with_nodes_for_copies
+
+    finding = finding_of(with_field_target(breach, analyses), analyses.today)
+    limit = breach.bound.limit
+    if limit.measure == "replication_factor" and limit.direction == "min":
+        finding = with_nodes_for_copies(finding, breach, comparison.compared)
+
+    # It is only info if a deliberately chosen value is near its limit, or a recommendation is slightly exceeded.
+    is_near_by_choice = breach.level == "near" and limit.measure in _CHOSEN_MEASURES
+    if is_near_by_choice or (finding.exposure or 0) < _trade_off_multiple(breach):
+        clears = tuple(replace(clear, severity=INFO) for clear in finding.clears)
+        finding = replace(finding, severity=INFO, clears=clears)
+
+    if breach.level == "quota" and finding.field == "nodes":
+        # `nodes` only stands in for the real cause: a per-node setting, which has no line if left at its default.
+        return replace(finding, stands_in=True)
+    return finding
 
 
 def _trade_off_multiple(breach: Breach) -> float:

@@ -107,14 +107,20 @@ def external_rate_limit_below_demand(external: External, analyses: Analyses) -> 
     quotas = sorted(quotas_of(external), key=lambda quota: quota.rate)
     if not quotas:
         raise NotApplicable
+    lowest = quotas[0]
+    highest = quotas[-1]
     # A daily quota doesn't limit the peak. The peak comes first, because an unknown mean ends the check.
-    if quotas[0].counts_mean and not quotas[-1].counts_mean:
+    if lowest.counts_mean and not highest.counts_mean:
         with unless_undecided():
-            yield from (replace(finding, key="peak") for finding in _quota_findings(external, quotas[-1], analyses))
-    yield from _quota_findings(external, quotas[0], analyses)
+            yield from (replace(finding, key="peak") for finding in _quota_findings(external, highest, analyses))
+    yield from _quota_findings(external, lowest, analyses)
 
 
 def _quota_findings(external: External, quota: Quota, analyses: Analyses) -> Iterator[Finding]:
+    """Yield a finding if the traffic is near or above the quota.
+
+    A long-term quota, such as a daily one (`counts_mean`), is compared with the mean rate, and any other with the peak.
+    """
     # Upstream rate limits already keep the traffic within the quota.
     if external.spec.load is None and let_through(external) <= quota.rate:
         return
@@ -163,7 +169,8 @@ def _send_less(external: External, quota: Quota, analyses: Analyses) -> str:
 def _is_sent_later(edge: Dependency, analyses: Analyses, *, drains: bool) -> bool:
     """Return whether a rejected call is retried later, by a job that backs off or from a queue that `drains`."""
     if isinstance(edge.source, Job) and edge.call is not None:
-        return gets_rare(edge.call) and not {"429", "any"}.isdisjoint(retried_on(edge.call))
+        backs_off_for_long = gets_rare(edge.call)
+        return backs_off_for_long and not {"429", "any"}.isdisjoint(retried_on(edge.call))
     return drains and _is_behind_a_queue(edge.source, analyses)
 
 

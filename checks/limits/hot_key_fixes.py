@@ -107,7 +107,7 @@ def _advise_declaring_key(hotspot: Hotspot) -> Remedy:
     """
     hot = hotspot.busiest.key
     if hot is None or hot.stated_by != "grows":
-        return ""
+        return ""  # the key isn't considered hot for always increasing, like a timestamp
     key = hotspot.key
     if may_be_hashed(key):
         statement = quoted_edit("hashed: true", hotspot.component, under=key.field)
@@ -117,7 +117,8 @@ def _advise_declaring_key(hotspot: Hotspot) -> Remedy:
     part = unproven_part(key)
     if part is None or part.kind == "salt":  # a salt is declared with `split` instead
         return ""
-    share = round_down(min(hotspot.relief.share * hot.parts, _share_that_a_partition_holds(hotspot)), "fraction").text
+    max_load_share = hotspot.relief.share * hot.parts  # before the key is split
+    share = round_down(min(max_load_share, _share_that_a_partition_holds(hotspot)), "fraction").text
     statement = quoted_edit(f"hottest: {share}", hotspot.component, under=key.field)
     advice = f"If the busiest '{part.name}' value gets at most {share} of the writes, declare its share ("
     otherwise = ". If that value gets more, use a more granular key"
@@ -127,15 +128,14 @@ def _advise_declaring_key(hotspot: Hotspot) -> Remedy:
 def finer_key(hotspot: Hotspot) -> Remedy:
     """Return advice, without a period, to use a more granular key, so that no value overloads a partition."""
     key = hotspot.key
-    max_share = hotspot.relief.share / (key.share_of_writes or 1.0)
-    share_of_data = 1.0 if key.is_of_index else _share_that_a_partition_holds(hotspot)
-    share = _share_of_new_key(min(max_share, share_of_data))
-    whole = (
-        "data (more won't fit in one partition)" if share_of_data < min(max_share, _MAX_SHARE_OF_NEW_KEY) else "load"
-    )
+    max_load_share = hotspot.relief.share / (key.share_of_writes or 1.0)
+    max_data_share = 1.0 if key.is_of_index else _share_that_a_partition_holds(hotspot)
+    share = _share_of_new_key(min(max_load_share, max_data_share))
+    is_limited_by_size = max_data_share < min(max_load_share, _MAX_SHARE_OF_NEW_KEY)
+    load_or_data = "data (more won't fit in one partition)" if is_limited_by_size else "load"
     change, name = _new_key(key)
     new_key = replace_key(hotspot.component, f"hottest: {share}", name=name, key=key)
-    return f"{change}, so no value gets more than {share} of the {whole}. " + new_key + hotspot.with_more_units
+    return f"{change}, so no value gets more than {share} of the {load_or_data}. " + new_key + hotspot.with_more_units
 
 
 def spread_routing(index: Component, relief: Relief) -> Remedy:
@@ -173,13 +173,15 @@ def _split_statement(hotspot: Hotspot) -> tuple[int, Remedy]:
     """Return into how many keys the hottest value must be split, and how to declare that."""
     key = hotspot.key
     relief = hotspot.relief
-    parts = relief.parts * int(given(hotspot.busiest.key).parts)
-    if key.values and relief.count:  # few keys do not fill the units evenly
-        parts = max(parts, math.ceil(keys_for_even_partitions(relief.count) / key.values))
+    current_parts = int(given(hotspot.busiest.key).parts)
+    parts = relief.parts * current_parts
+    distinct_values = key.values
+    if distinct_values and relief.count:
+        # A key with few values needs more parts to fill all partitions evenly.
+        parts = max(parts, math.ceil(keys_for_even_partitions(relief.count) / distinct_values))
     if key.is_of_index:
-        return parts, quoted_edit(
-            f"split: {parts}", hotspot.component, under=key.field
-        ) + " in its `indexes.keys` entry"
+        statement = quoted_edit(f"split: {parts}", hotspot.component, under=key.field)
+        return parts, statement + " in its `indexes.keys` entry"
     return parts, quoted_edit(f"partition_key.split: {parts}", hotspot.component)
 
 

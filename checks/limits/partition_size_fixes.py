@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import math
-
 from archlint.analysis.formulas.thresholds import NEAR, round_down, round_up
 from archlint.analysis.load.key_names import PERIODS
 from archlint.analysis.load.partition_keys import Key, key_of
@@ -29,20 +27,23 @@ def repair_large_key(store: Component, load: Load, data: KeyData, excess: float)
         largest = round_down(given(data.size) / excess, "B").text
         change = "Add a bucket (such as the day) to the index key, so no key value holds more than "
         return either(change + edit(f"{data.index_key.field}.largest", largest))
+
     key = key_of(store)
     max_bytes = _bytes_that_fit(store, key, data, excess)
     sizes = [other.size for other in largest_values(store, load) if other.size]
     if max_bytes:
         excess = max(excess, max(sizes, default=0.0) / max_bytes)
+
     # A split only postpones the limit of a value that keeps growing.
     is_growing = data.origin == "inflow" or bool(stated(store.spec, "growth"))
     split = "" if is_growing and key.grows != "each-period" else _split(store, key, excess)
+
     # A wide-column store reads a partition by time. Elsewhere, each query would have to name the periods.
     takes_bucket = behaves(store, "writes-on-every-node") or key.grows == "each-period" or key.may_rise
     # A shorter period doesn't help a purely time-based key, because one value still gets all writes.
     if not takes_bucket or not _non_time_parts(key) or key.grows == "each-write":
         change = f"Use {finer_key_than(key)} (such as a hierarchical or composite key with an ID)"
-        return either(_smaller_values(store, data, excess, max_bytes, change, "NEW_KEY"), split)
+        return either(_smaller_values(store, data, excess, max_bytes, change, name="NEW_KEY"), split)
     bucket = _bucket_of_time(store, load, key, max_bytes) if max_bytes else ""
     change = "Add a bucket (such as the day) to the key"
     return either(bucket or _smaller_values(store, data, excess, max_bytes, change, _with_period(key, "day")), split)
@@ -64,12 +65,17 @@ def _bytes_that_fit(store: Component, key: Key, data: KeyData, excess: float) ->
     limits = [NEAR * limit.size for limit in size_limits(store) if limit.shards is None]
     growth = stated(store.spec, "growth")
     size = stated(store.spec, "size")
-    factor = 1 + growth * LONGEST_GROWTH / size if growth and size and key.grows != "each-period" else 1.0
-    return float(min(data.size / excess, *(limit / factor for limit in limits), math.inf))
+    growth_factor = 1.0
+    # A key that gets new values each period grows in their number, not in their size.
+    if growth and size and key.grows != "each-period":
+        growth_factor = 1 + growth * LONGEST_GROWTH / size
+    within_exceeded_limit = data.size / excess
+    within_limits_after_growth = [limit / growth_factor for limit in limits]
+    return float(min([within_exceeded_limit, *within_limits_after_growth]))
 
 
 def _smaller_values(
-    store: Component, data: KeyData, excess: float, most: float | None, change: str, name: str
+    store: Component, data: KeyData, excess: float, max_bytes: float | None, change: str, name: str
 ) -> Remedy:
     """Return the advice to make this `change` to the key, with the target that the new key must reach."""
     key = key_of(store)
@@ -77,15 +83,16 @@ def _smaller_values(
         values = round_up(key.count * excess)
         aim = f"there are at least {show(values.value, 'key values')}"
         key_fields = f"cardinality: {values.text}"
-    elif most is None:
+    elif max_bytes is None:
         share = round_down((data.share or 1.0) / excess, "fraction").text
         aim = f"no key value has more than {share} of the records"
         key_fields = f"hottest: {share}"
     else:
-        largest = round_down(most, "B").text
+        largest = round_down(max_bytes, "B").text
         aim = f"no key value holds more than {largest}"
         key_fields = f"largest: {largest}"
-    if name != "NEW_KEY":
+    has_time_bucket = name != "NEW_KEY"  # the placeholder stands for a key that the user has to choose
+    if has_time_bucket:
         key_fields = f"grows: each-period, {key_fields}"
     return f"{change}, so {aim}. " + replace_key(store, key_fields, name=name)
 

@@ -111,8 +111,12 @@ def reached_within_the_horizon(component: Component, analyses: Analyses, options
     from archlint.analysis.limits.growth import GROWING, growth_of
 
     comparison = analyses.measures.compare(component)
-    growing = [breach for breach in comparison.compared if breach.bound.limit.measure in GROWING] if comparison else []
+    growing_usages = (
+        [breach for breach in comparison.compared if breach.bound.limit.measure in GROWING] if comparison else []
+    )
     missing = set(comparison.missing_of_growing if comparison else ())
+
+    # Declared ceilings and the busiest partition have their own forecasts. None means not reached in time.
     ceiling_results: list[Finding | Unknown | None] = []
     if stated(component.spec, "ceilings"):
         from archlint.checks.limits.ceilings import growing_ceilings
@@ -122,11 +126,15 @@ def reached_within_the_horizon(component: Component, analyses: Analyses, options
         from archlint.checks.limits.partitions.growth import growing_partition_finding
 
         ceiling_results.append(growing_partition_finding(component, analyses, options.months))
-    if not (growing or missing or ceiling_results):
+    if not (growing_usages or missing or ceiling_results):
         raise NotApplicable
-    missing.update(name for outcome in ceiling_results if isinstance(outcome, Unknown) for name in outcome.fields)
-    yield from (outcome for outcome in ceiling_results if isinstance(outcome, Finding))
-    for measure, breaches in _unreported_by_measure(growing).items():
+    for outcome in ceiling_results:
+        if isinstance(outcome, Unknown):
+            missing.update(outcome.fields)
+        elif outcome is not None:
+            yield outcome
+
+    for measure, breaches in _unreported_by_measure(growing_usages).items():
         growth = growth_of(component, measure)
         if isinstance(growth, Unknown):
             missing.update(growth.fields)
@@ -183,13 +191,15 @@ def _growth_finding(breach: Breach, growth: Growth, analyses: Analyses, forecast
     monthly_growth = (
         show(growth.rate, "fraction") if growth.compound else figure_of(breach, growth.rate * breach.measured.value)
     )
+    # Word the consequence as for a limit that isn't exceeded yet.
+    consequence = describe_consequence(breach._replace(level="near"))
     return Finding(
         at=breach.measured.at,
         field=field_of(breach),
         message=(
             f"{use(breach)}{forecast.as_of}, growing by {monthly_growth} per month. "
             f"It {forecast.reaches(figure_of(breach, breach.bound.amount))}. That is "
-            f"{_describe_limit_kind(breach)}{describe_consequence(breach._replace(level='near'))}"
+            f"{_describe_limit_kind(breach)}{consequence}"
         ),
         source=source_of(breach.bound),
         summary=f"'{name}' " + forecast.reaches(f"its {limit} {limited_quantity(breach)} limit"),
@@ -206,7 +216,7 @@ def _growth_finding(breach: Breach, growth: Growth, analyses: Analyses, forecast
         clears=tuple(_growth_clears(breach, growth, ahead)),
         remedy=_growth_remedy(breach, growth.factor_after(ahead), forecast.deadline, analyses),
         key=breach.bound.limit.name,
-        when=0 if forecast.months > SOON else None,
+        when=0 if forecast.months > SOON else None,  # a distant date ranks last
     )  # fmt: skip
 
 
@@ -389,7 +399,8 @@ def _is_relevant_limit(breach: Breach, share: float) -> bool:
     from archlint.analysis.limits.growth import FIXED
 
     limit = breach.bound.limit
-    if breach.bound.said:
+    is_set_by_manifest = bool(breach.bound.said)
+    if is_set_by_manifest:
         return False
     if exceeds(breach.exposure, 1):
         return True

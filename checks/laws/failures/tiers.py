@@ -88,6 +88,7 @@ def critical_depends_on_lower_tier(component: Component, analyses: Analyses) -> 
         raise NotApplicable  # checked with its broker
     tier = stated(component.spec, "tier")
     critical_edges = (edge for edge in _edges_that_need(component) if _is_needed_by_critical(edge, analyses))
+    # The verb says what the dependant can't do without this component.
     verb_by_edge = {edge: "serve requests" for edge in critical_edges if _serves_slo_requests(edge, tier, analyses)}
     if tier == "best-effort":
         for edge in component.incoming:
@@ -134,9 +135,12 @@ def _lower_tier_finding(
 
 
 def _edit_that_makes_optional(edge: Dependency) -> str | None:
-    # An optional cache would still fall back to its store.
-    if edge.kind in ("call", "depends_on") and only_provider(edge) not in (None, *edge.targets):
-        return "fallback: {use: degrade}"
+    """Return the manifest text that lets the edge's source work without the dependency, or None."""
+    if edge.kind in ("call", "depends_on"):
+        needs_store_behind_cache = only_provider(edge) not in (None, *edge.targets)
+        if needs_store_behind_cache:
+            # Making the cache optional wouldn't help, because the call would still fall back to the store.
+            return "fallback: {use: degrade}"
     return _OPTIONAL.get(edge.kind)
 
 
@@ -155,16 +159,21 @@ def _is_needed_by_critical(edge: Dependency, analyses: Analyses) -> bool:
 
 
 def _serves_slo_requests(edge: Dependency, tier: str | None, analyses: Analyses) -> bool:
-    """Return whether all requests need the edge, or the requests of a flow with an SLO do.
+    """Return whether the edge is needed by all requests, by a critical flow, or by a flow with an SLO.
 
     A flow that is itself of the lower `tier` does not count.
     """
     restricted_to = set(restriction_of(edge.item))
-    critical_flows = (flow for flow in edge.source.entered_by if flow.spec.tier == "critical")
-    if not restricted_to or any(restricted_to & {flow.name, flow.spec.operation} for flow in critical_flows):
+    if not restricted_to:
         return True
-    scope = analyses.promises.around(edge.source.system)
-    if restricted_to.isdisjoint(scope.causes):
+    for flow in edge.source.entered_by:
+        if flow.spec.tier == "critical" and restricted_to & {flow.name, flow.spec.operation}:
+            return True
+
+    slo_scope = analyses.promises.around(edge.source.system)
+    flows_and_operations_with_slo = slo_scope.causes
+    if restricted_to.isdisjoint(flows_and_operations_with_slo):
+        # Listing every operation is the same as having no restriction.
         return restricted_to == set(edge.source.operations)
-    flows = (flow for flow in scope.flows if restricted_to & {flow.name, flow.spec.operation})
+    flows = (flow for flow in slo_scope.flows if restricted_to & {flow.name, flow.spec.operation})
     return tier in (None, "critical") or any(flow.spec.tier != tier for flow in flows)

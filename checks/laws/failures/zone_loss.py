@@ -116,6 +116,7 @@ def no_capacity_after_zone_loss(service: Service, analyses: Analyses) -> Iterato
     if not loss.left:
         raise NotApplicable  # one zone holds all replicas, whatever the list says: LAW121 reports it
     if loss.is_enough or loss.fails_before:
+        # The zone loss isn't a problem of its own. That rests on bounds, so passing requires the exact values.
         need(service, load, exact_count)
         return
     time = loss.growth_time
@@ -127,7 +128,10 @@ def no_capacity_after_zone_loss(service: Service, analyses: Analyses) -> Iterato
 
 
 def _sheds_enough(loss: ZoneLoss, analyses: Analyses) -> bool:
-    """Return whether priority-based load shedding would reject only requests without an SLO."""
+    """Return whether priority-based load shedding would reject only requests without an SLO.
+
+    Either dropping the best-effort flows is enough, or the shedding is tested and no SLO depends on the service.
+    """
     service = loss.service
     policy = str(stated(service.spec, "load_shedding.policy")).lower()
     if not any(word in policy for word in ("priorit", "critical", "tier")):

@@ -221,6 +221,7 @@ def _advise_more_consumers(consume: Consume, usage: Usage, analyses: Analyses) -
     with_margin = consumers_needed(usage, LARGEST_ZONE, NEAR)
     count = with_margin or consumers_needed(usage, LARGEST_ZONE)
     if count is None or len(sharing(consume)) > 1:
+        # No total can be advised, so give the count needed without a loss, with headroom if possible.
         left = consumers_needed(usage, None, NEAR) or consumers_needed(usage, None) or "more"
         return f"Run enough instances that {left} remain with one zone down."
     remaining = survivors(consume.consumer, count, LARGEST_ZONE)

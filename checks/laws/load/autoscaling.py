@@ -116,6 +116,8 @@ def autoscaling_cannot_deliver(service: Service, analyses: Analyses) -> Iterator
         raise NotApplicable  # LAW135 reports that even the maximum replica count is too low
     if not exceeds(load * factor, count * rate):
         return
+
+    # New replicas serve only after the autoscaler has reacted and they have started.
     startup_field = (
         "startup"
         if service.spec.startup and stated(service.spec, "autoscaling.startup") is None
@@ -125,19 +127,24 @@ def autoscaling_cannot_deliver(service: Service, analyses: Analyses) -> Iterator
     delay = sum(stated(service.spec, field) or 0.0 for field in delay_fields)
     if not delay:
         delay = sum(need(service, *delay_fields))  # raises if the fields are unset rather than zero
+
+    # Until then, the excess requests must fit in the queues.
     known_depth = _effective_queue_depth(service, rate, analyses)
     queue_depth = known_depth.value if isinstance(known_depth, Known) else rate * LONGEST_WAIT
     waiting = (load * factor - count * rate) * delay
     total_depth = queue_depth * count
     if not exceeds(waiting, total_depth):
+        # Passing requires declared values, not the fallbacks used above.
         need(service, known_depth, *delay_fields)
         return
+
     queue_text = (
         f"the queues hold only {show(total_depth)}"
         if isinstance(known_depth, Known)
         else f"it serves only {show(total_depth)} per minute"
     )
-    needed_replicas = math.ceil(load * factor / (rate + queue_depth / delay) - 1e-9)
+    absorbed_per_replica = rate + queue_depth / delay
+    needed_replicas = math.ceil(load * factor / absorbed_per_replica - 1e-9)
     yield Finding(
         at=service,
         field="replicas.min",

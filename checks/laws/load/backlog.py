@@ -145,6 +145,8 @@ def drain_time_after_outage(consume: Consume, analyses: Analyses) -> Iterator[Fi
     if (lag_finding := _max_lag_finding(consume)) is None:
         yield from _backlog_findings(consume, analyses)
         return
+
+    # An outage exceeds the allowed lag. Report that alone only if there is no backlog finding to add its fix to.
     findings = []
     with unless_undecided():
         findings = list(_backlog_findings(consume, analyses))
@@ -167,7 +169,7 @@ def _with_shorter_repair(finding: Finding, consume: Consume) -> Finding:
 
 
 def _max_lag_finding(consume: Consume) -> Finding | None:
-    """Return the finding that one outage lasts longer than the consumer's `max_lag`, or None."""
+    """Return a finding if the longest declared outage, or else a manual recovery, exceeds `max_lag`."""
     if (lag := consume.spec.max_lag) is None:
         return None
     longest = max(_stated_outages(consume), key=lambda outage: outage[1].seconds, default=None)
@@ -271,6 +273,7 @@ def _backlog_findings(consume: Consume, analyses: Analyses) -> Iterator[Finding]
     has_mean_rate = bool(outage_seconds) and isinstance(analyses.load.mean_of_topic(topic), Known)
     if completion_slo is None and retention is None and not has_mean_rate:
         raise NotApplicable
+
     outage_text = f"{'at least ' if missing else ''}{show(outage_seconds, 's')}"
     rates = active_consumers(consume), rate_in_group(consume), arrival_rate(topic, analyses)
     # Messages that expire during the outage can be reported even if the rates are unknown.
@@ -284,6 +287,7 @@ def _backlog_findings(consume: Consume, analyses: Analyses) -> Iterator[Finding]
             consume, topic, outage_seconds, outage_text, retention, (Evidence("outage", outage_seconds, "s"),)
         )
         return
+
     _, _, arriving = need(consume, *rates)
     group = given(consumer_usage(consume, analyses.load))
     if exceeds(arriving, group.limit) or not group.limit:
@@ -293,26 +297,44 @@ def _backlog_findings(consume: Consume, analyses: Analyses) -> Iterator[Finding]
     if not exceeds(group.limit, arriving):
         yield _no_spare_capacity_finding(consume, group, analyses)
         return
+
     catch_up, bottleneck = catch_up_after_outage(consume, group, analyses)
     outage = _Outage(consume, topic, catch_up, outage_text, bottleneck)
     tolerated = 0.0 if completion_slo is None else tolerated_downtime(completion_slo.flow)
-    is_slow = exceeds(catch_up.time, MAX_CATCH_UP_MULTIPLE * catch_up.outage)
-    is_slow = is_slow and catch_up.outage + catch_up.time > tolerated
     if retention is not None and catch_up.outage >= retention:
         yield _expired_messages_finding(consume, topic, outage_seconds, outage_text, retention, outage.evidence)
-    elif (max_length := length_of(topic)) is not None and has_mean_rate and exceeds(catch_up.backlog, max_length):
-        yield _full_topic_finding(outage, max_length)
-    elif completion_slo is not None and exceeds(catch_up.later_than(completion_slo.value), tolerated):
-        yield _late_completion_finding(
-            outage, completion_slo, group if is_slow and bottleneck is None else None, analyses
-        )
-    elif (completion_slo or has_mean_rate) and is_slow:
-        finding = _slow_catch_up_finding(
-            outage, group, None if completion_slo is None else completion_slo.flow, analyses
-        )
-        yield finding if bottleneck is None else _with_bottleneck(finding, outage, bottleneck)
+    elif finding := _catch_up_finding(outage, group, completion_slo, tolerated, analyses, has_mean_rate=has_mean_rate):
+        yield finding
     elif missing:
         raise Unknown(*missing)
+
+
+def _catch_up_finding(
+    outage: _Outage,
+    group: Usage,
+    completion_slo: Promise | None,
+    tolerated_seconds: float,
+    analyses: Analyses,
+    *,
+    has_mean_rate: bool,
+) -> Finding | None:
+    """Return a finding if the backlog fills the topic, breaks the completion SLO or drains too slowly, or None."""
+    catch_up = outage.catch_up
+    bottleneck = outage.bottleneck
+    is_slow = exceeds(catch_up.time, MAX_CATCH_UP_MULTIPLE * catch_up.outage)
+    is_slow = is_slow and catch_up.outage + catch_up.time > tolerated_seconds
+
+    max_length = length_of(outage.topic)
+    if max_length is not None and has_mean_rate and exceeds(catch_up.backlog, max_length):
+        return _full_topic_finding(outage, max_length)
+    if completion_slo is not None and exceeds(catch_up.later_than(completion_slo.value), tolerated_seconds):
+        slow_group = group if is_slow and bottleneck is None else None
+        return _late_completion_finding(outage, completion_slo, slow_group, analyses)
+    if (completion_slo or has_mean_rate) and is_slow:
+        flow = None if completion_slo is None else completion_slo.flow
+        finding = _slow_catch_up_finding(outage, group, flow, analyses)
+        return finding if bottleneck is None else _with_bottleneck(finding, outage, bottleneck)
+    return None
 
 
 @dataclass(frozen=True, slots=True)
@@ -362,7 +384,9 @@ def _slow_catch_up_finding(outage: _Outage, group: Usage, flow: Flow | None, ana
     rate_per_consumer = at_least(needed_rate * group.busiest_share, "/s")
     consumers_text = "busiest consumer normally runs" if group.is_uneven else "consumers normally run"
     exposure = catch_up.time / catch_up.outage / MAX_CATCH_UP_MULTIPLE
+    # For the evidence: the same catch-up if all consumers had an equal share.
     with_even_load = catch_up if outage.bottleneck else replace(catch_up, rate=group.if_even.limit)
+
     partitions = stated(outage.topic.spec, "partitions")
     more_instances_help = consume.spec.instances is not None and 0 < needed_consumers <= (partitions or math.inf)
     clears = []
@@ -411,7 +435,10 @@ def _no_spare_capacity_finding(consume: Consume, group: Usage, analyses: Analyse
 
 def _consumers_to_catch_up(consume: Consume, arriving: float, group: Usage) -> int:
     """Return how many consumers catch up in time, or 0 if a hot key is too much for any number."""
-    busy = arriving * (1 + 1 / MAX_CATCH_UP_MULTIPLE) / group.each
+    # Besides the new messages, they must work off the backlog within a multiple of the outage.
+    needed_rate = arriving * (1 + 1 / MAX_CATCH_UP_MULTIPLE)
+    rate_per_consumer = group.each
+    busy = needed_rate / rate_per_consumer
     needed = consumers_for(consume, busy, hot_share(consume))
     return int(at_least(needed).value) if needed < math.inf else 0
 

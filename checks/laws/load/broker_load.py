@@ -71,6 +71,7 @@ def busy_link(network: Network, analyses: Analyses) -> Iterator[Finding]:
     if exceeds(utilisation, BUSY):
         yield _busy_finding(network, "capacity.throughput", utilisation, missing, analyses)
     elif missing and stated(network.spec, "capacity.rate") is None:
+        # The known traffic fits, but it is incomplete and no request rate is declared to check instead.
         raise Unknown(*missing)
 
 
@@ -145,12 +146,10 @@ def _busy_finding(
 def _risk(component: Component, analyses: Analyses) -> str:
     """Return the sentence that says why a component below its capacity is at risk."""
     healthy = usages(component, analyses.load, analyses.latencies)
-    for loss, lost in (
-        (ONE_INSTANCE, "one node overloads the others"),
-        (LARGEST_ZONE, "a zone overloads the other nodes"),
-    ):
-        for _, after in shortages(healthy, analyses.load, loss):
-            return f". At that load, losing {lost} ({show(after.used, 'fraction')})"
+    effects = ((ONE_INSTANCE, "one node overloads the others"), (LARGEST_ZONE, "a zone overloads the other nodes"))
+    for loss, effect in effects:
+        for _, usage_after_loss in shortages(healthy, analyses.load, loss):
+            return f". At that load, losing {effect} ({show(usage_after_loss.used, 'fraction')})"
     return ". Above 70% utilisation, little room is left for bursts or a lost node"
 
 

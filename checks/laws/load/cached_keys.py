@@ -28,6 +28,7 @@ from archlint.plugin import (
     WARNING,
     Cache,
     Clear,
+    Component,
     Evidence,
     Finding,
     Iterator,
@@ -112,7 +113,7 @@ def cache_cannot_reach_hit_ratio(cache: Cache, analyses: Analyses) -> Iterator[F
     try:
         reached, memory_finding = _hit_ratio_by_memory(cache, keys, exponent, claimed, analyses)
     except AbsentOperand:
-        raise
+        raise  # a kind of `NotApplicable` that means a bug in this check, so it must not be swallowed below
     except (Unknown, NotApplicable):
         if ttl_finding is None:
             raise
@@ -130,12 +131,14 @@ def _hit_ratio_by_memory(
     """Return the hit ratio that the memory allows, and a finding if that is below the `claimed` one."""
     working_set = stated(cache.spec, "memory.working_set")
     entry_size = Known(working_set / keys) if working_set and cache.spec.entry_size is None else "entry_size"
+    # `need` takes a derived value as it is, and reads a field that is given by name.
     size, memory = need(cache, entry_size, _configured_memory(cache, analyses) or "memory.size")
     if not size:
         raise NotApplicable
     entries = memory / size
     by_frequency = _uses_lfu_eviction(cache)
-    reached = (share_of_top if by_frequency else lru_hit_ratio)(entries, keys, exponent)
+    hit_ratio_of = share_of_top if by_frequency else lru_hit_ratio  # LFU keeps the most popular keys
+    reached = hit_ratio_of(entries, keys, exponent)
     if not exceeds(claimed - ACCURACY, reached):
         return reached, None
     needed_entries = entries_for_hit_ratio(claimed - ACCURACY, keys, exponent)
@@ -176,6 +179,7 @@ def _configured_memory(cache: Cache, analyses: Analyses) -> Known[float] | None:
     maxmemory = analyses.measures.setting(cache, "maxmemory")
     node_count = replication_of(cache).most_nodes_per_copy
     if mode_of(cache) != "cluster" and (node_count is None or mode_of(cache) == "sentinel"):
+        # Sentinel has a single primary. Assume the same for any other non-cluster of unknown size.
         node_count = 1
     memory_per_node = None if maxmemory is None else size_in(maxmemory.value)
     if not memory_per_node or not node_count or stated(cache.spec, "memory.size") is not None:
@@ -301,7 +305,7 @@ def hot_key_on_one_node(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
     """
     if behaves(cache, "is-a-cdn"):
         return
-    is_spread = follows(cache, NEAR_CACHE | SPLIT)
+    is_spread_by_pattern = follows(cache, NEAR_CACHE | SPLIT)
     server = with_capacity(cache)
     is_sharded = (stated(server.spec, "shards") or 1) > 1 or runs(server, "memcached")
     if not is_sharded and mode_of(server) in _MODES_WITHOUT_SHARDS:
@@ -309,32 +313,20 @@ def hot_key_on_one_node(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
     rate = _hottest_key_rate(cache, analyses)
     if isinstance(rate, Unknown) and not _states_key_distribution(cache):
         raise NotApplicable
-    read_capacity = stated(server.spec, "capacity.reads")
-    node_count = _primary_node_count(cache)
-    # If one key exceeds the whole cache's capacity, the node count doesn't matter. But if the known reads exceed that
-    # capacity too, LAW130 reports it.
-    exceeds_whole_cache = read_capacity is not None and exceeds(cache.spec.hottest_key or 0.0, read_capacity)
-    if exceeds_whole_cache:
-        reads = analyses.load.access_at_least(cache, "reads") + analyses.load.use_without_access(cache) * read_capacity
-        exceeds_whole_cache = not exceeds(reads, read_capacity)
-    if exceeds_whole_cache and isinstance(node_count, Unknown):
-        node_count = Known(1)
-    hottest, nodes, capacity = need(
-        cache, rate, node_count, "capacity.reads" if read_capacity is None else Known(read_capacity)
-    )
-    if nodes <= 1 and not exceeds_whole_cache:
-        raise NotApplicable
+
+    hottest, nodes, capacity = _hot_key_inputs(cache, server, rate, analyses)
     node_capacity = capacity / nodes
-    plausible_rate = EffectiveValue(hottest) if is_spread else _possible_rate(cache, hottest, analyses)
+    plausible_rate = EffectiveValue(hottest) if is_spread_by_pattern else _possible_rate(cache, hottest, analyses)
     hottest = plausible_rate.value
     surge, surge_name = analyses.surges.highest(cache)
     if not exceeds(hottest * surge, node_capacity):
         return
-    if is_spread and cache.spec.hottest_key is None:
+    if is_spread_by_pattern and cache.spec.hottest_key is None:
         raise Unknown("hottest_key")  # the distribution is that of the readers, before the pattern spreads it
+
     needed_capacity = at_least(hottest * surge * nodes, "/s")
     excess = hottest * surge / (NEAR * node_capacity) if node_capacity else 2.0
-    shortfall = NEAR_CACHE_LEAVES_TOO_MUCH.shortfall() if is_spread else plausible_rate.shortfall
+    shortfall = NEAR_CACHE_LEAVES_TOO_MUCH.shortfall() if is_spread_by_pattern else plausible_rate.shortfall
     reason = "" if shortfall is None else f". {upper_first(shortfall.reason)}"
     surge_note = ""
     if not exceeds(hottest, node_capacity):
@@ -364,6 +356,31 @@ def hot_key_on_one_node(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
     )
 
 
+def _hot_key_inputs(
+    cache: Cache, server: Component, rate: Known[float] | Unknown, analyses: Analyses
+) -> tuple[float, int, float]:
+    """Return the hottest key's read rate, the number of primary nodes, and their total read capacity.
+
+    Raise `Unknown` if one is missing, and `NotApplicable` for a single node unless the key alone overloads it.
+    """
+    read_capacity = stated(server.spec, "capacity.reads")
+    node_count = _primary_node_count(cache)
+    exceeds_whole_cache = False
+    if read_capacity is not None and exceeds(cache.spec.hottest_key or 0.0, read_capacity):
+        # If the known reads exceed that capacity too, LAW130 reports it.
+        reads = analyses.load.access_at_least(cache, "reads") + analyses.load.use_without_access(cache) * read_capacity
+        exceeds_whole_cache = not exceeds(reads, read_capacity)
+    if exceeds_whole_cache and isinstance(node_count, Unknown):
+        node_count = Known(1)  # the key is too much for any node count
+
+    hottest, nodes, capacity = need(
+        cache, rate, node_count, "capacity.reads" if read_capacity is None else Known(read_capacity)
+    )
+    if nodes <= 1 and not exceeds_whole_cache:
+        raise NotApplicable
+    return hottest, nodes, capacity
+
+
 def _possible_rate(cache: Cache, hottest: float, analyses: Analyses) -> EffectiveValue:
     """Return the hottest key's read rate, raised if it is impossibly low for the total reads and the key count."""
     reads = _read_rate(cache, analyses)
@@ -371,10 +388,10 @@ def _possible_rate(cache: Cache, hottest: float, analyses: Analyses) -> Effectiv
         return EffectiveValue(hottest)
     keys = cache.spec.keys and cache.spec.keys * key_of(cache).split.value
     share = hottest / reads.value
-    plausible = believe(HottestShare(share, keys, None))
-    return (
-        EffectiveValue(hottest) if plausible.value == share else plausible._replace(value=plausible.value * reads.value)
-    )
+    plausible_share = believe(HottestShare(share, keys, None))
+    if plausible_share.value == share:
+        return EffectiveValue(hottest)
+    return plausible_share._replace(value=plausible_share.value * reads.value)
 
 
 def _states_key_distribution(cache: Cache) -> bool:

@@ -173,7 +173,9 @@ def _slow_publish_findings(publish: Publish, analyses: Analyses) -> Iterator[Fin
         return
     has_other_requests = exceeds(analyses.load.at_least(service), rate)
     limit = at_most(available / rate, "s")
-    shorter = round_down(FEW * workers_each * fewest_at_peak(service, analyses) / rate, "s")
+    # The advice leaves workers for other requests, even with the fewest instances.
+    workers_that_may_wait = FEW * workers_each * fewest_at_peak(service, analyses)
+    shorter = round_down(workers_that_may_wait / rate, "s")
     yield Finding(
         at=publish,
         field="timeout",
@@ -201,6 +203,7 @@ def _slow_publish_findings(publish: Publish, analyses: Analyses) -> Iterator[Fin
 def _slow_call_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if requests waiting for the call's slow target would tie up all of the caller's workers."""
     if is_held_apart(call, analyses.capacity, analyses.retries):
+        # A bulkhead or a deadline already limits the waiting requests, but a bulkhead may be too large.
         yield from _wide_bulkhead_findings(call, analyses)
         return
     longest_wait = need(call, time_waited(call, analyses.retries))
@@ -210,6 +213,8 @@ def _slow_call_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
     rate, workers_each, count = need(
         call, analyses.load.of_call_at_least(call), concurrency, analyses.capacity.most_at_peak(call.caller)
     )
+
+    # A slow target holds up all calls to it, so they are added up.
     same_target_calls = _calls_to_same_target(call, analyses)
     if same_target_calls[0] is not call:
         raise NotApplicable  # reported at the call for which most requests wait
@@ -227,6 +232,8 @@ def _slow_call_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
     is_pool_wait_assumed = any(pool.is_assumed for pool in usage.pools)
     if is_pool_wait_assumed and not exceeds(waiting + usage.other, available):
         raise Unknown("pool.acquire_timeout")
+
+    # The workers run out. How bad that is depends on what else needs them.
     hurts_others = _other_requests_share_workers(call, same_target_calls, analyses)
     is_only_call = len(same_target_calls) == 1
     if not hurts_others and isinstance(call.caller, Service) and analyses.load.only_consumes(call.caller):
@@ -248,6 +255,9 @@ def _slow_call_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
     can_wait = may_be_late(call.caller, analyses)
     if can_wait:
         severity, effect = INFO, ". Meanwhile, other work waits in the queue"
+
+    # Requests that wait for a pooled connection count only if the workers would suffice without them.
+    needed_workers = waiting + usage.other if exceeds(waiting + usage.other, available) else usage.needed
     yield Finding(
         at=call,
         field="bulkhead.max_concurrent",
@@ -259,7 +269,7 @@ def _slow_call_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
             f"{_autoscaling_note(call.caller, count)}"
             f"{', unless the connection pool has a short `acquire_timeout`' if is_pool_wait_assumed else ''}{effect}"
         ),
-        exposure=(waiting + usage.other if exceeds(waiting + usage.other, available) else usage.needed) / available,
+        exposure=needed_workers / available,
         evidence=(
             Evidence("requests that make the call", rate, "/s"),
             Evidence("longest wait", longest_wait, "s"),
@@ -286,12 +296,15 @@ def _autoscaling_note(service: Component, count: int) -> str:
 
 def _slow_shard_note(call: Call, waiting: float, free: float) -> str:
     """Return a note that one slow shard is enough to tie up the `free` workers, or "" if it isn't."""
-    share = 1.0 if call.target is None else largest_single_cause(call.target) * max(1.0, call.spec.per_request)
-    if share >= 1 or not exceeds(waiting * share, free):
+    if call.target is None:
+        return ""
+    busiest_shard_share = largest_single_cause(call.target)  # 1 if the target has no shards
+    affected_share = busiest_shard_share * max(1.0, call.spec.per_request)
+    if affected_share >= 1 or not exceeds(waiting * affected_share, free):
         return ""
     return (
-        f". Even one slow shard ({show(round(waiting * share), 'requests')} waiting) blocks requests to all other "
-        "shards"
+        f". Even one slow shard ({show(round(waiting * affected_share), 'requests')} waiting) blocks requests to "
+        "all other shards"
     )
 
 
@@ -353,7 +366,8 @@ def _advise_short_wait(usage: Occupancy) -> Remedy:
         return ""
     pool = usage.pools[0]
     free = (usage.slots or 0.0) - usage.other - pool.size
-    wait = min(_LONGEST_POOL_WAIT, FEW * free / pool.rate)
+    workers_that_may_wait = FEW * free
+    wait = min(_LONGEST_POOL_WAIT, workers_that_may_wait / pool.rate)
     if wait < _SHORTEST_POOL_WAIT:
         return ""
     size = stated(pool.call.spec, "pool.size")
@@ -421,7 +435,10 @@ def _max_bulkhead_size(usage: Occupancy, count: int) -> int:
 
 
 def _calls_to_same_target(call: Call, analyses: Analyses) -> list[Call]:
-    """Return the caller's calls that wait for the same target, sorted by waiting requests, the most first."""
+    """Return the caller's calls that wait for the same target, sorted by waiting requests, the most first.
+
+    Calls are left out if that number is unknown or infinite, or if a bulkhead or deadline already limits it.
+    """
     waiting_by_call: list[tuple[float, Call]] = []
     for other in calls_to_same_targets(call):
         if other is not call and not (other.targets and holds_a_slot(other)):
@@ -446,8 +463,9 @@ def _other_requests_share_workers(call: Call, same_target_calls: list[Call], ana
     requests = analyses.load.requests(call.caller)
     has_alternate = call.is_required and {step.use for step in call.fallback_steps} == {"alternate"}
     if not (call.is_hard or has_alternate):
-        return True
+        return True  # even the requests that make the call can do without it
     if not isinstance(requests, Known):
+        # Without rates, assume so if each call is made by only a share or some kinds of the requests.
         return all(other.share() < 1 or restriction_of(other) for other in same_target_calls)
     # Estimate the rate of requests that need the target. Calls for the same kind of request count only once.
     rate_by_request_kind: dict[object, float] = {}
@@ -469,14 +487,17 @@ def _bulkhead_and_timeout_clears(
     healthy_latency = max(times, default=0.0)
     if bulkhead_size * count > rate * healthy_latency and call.spec.bulkhead != "none":
         yield Clear("bulkhead.max_concurrent", bulkhead_size, str(bulkhead_size), WARNING)
+
     attempts = tries_of_slow(call)
     pauses = waits(call)
     has_plain_timeout = call.has_timeout and try_limit(call) == Known(call.timeout)
     if not has_plain_timeout or not isinstance(attempts, Known):
         return
-    pause = pauses.value if attempts.value > 1 and isinstance(pauses, Known) else 0.0
+    backoff = pauses.value if attempts.value > 1 and isinstance(pauses, Known) else 0.0
     available = min([(usage.slots or 0.0) - usage.other, *(pool.size for pool in usage.pools)])
-    longest_timeout = (available / rate / rounds(call) - pause) / attempts.value
+    # By Little's law, a request may wait `available / rate` in total. Its calls and their attempts share that time.
+    time_per_call = available / rate / rounds(call)
+    longest_timeout = (time_per_call - backoff) / attempts.value
     if longest_timeout > healthy_latency and all(
         _ends_within(target, longest_timeout, analyses) for target in call.targets
     ):
@@ -488,6 +509,7 @@ def _ends_within(target: Component, seconds: float, analyses: Analyses) -> bool:
     """Return whether the target has no queued or waiting work left when a caller gives up after `seconds`."""
     if not isinstance(target, Service):
         return True
-    queued = queue_wait(target, rate_of_one(target), Unknown("capacity"))
-    is_served = isinstance(queued, Unknown) or queued.value <= seconds
-    return is_served and not any(work.over(seconds) for work in analyses.slow_work.of(target))
+    wait_in_queue = queue_wait(target, rate_of_one(target), Unknown("capacity"))
+    # A queue wait that is unknown counts as short enough.
+    leaves_queue_in_time = isinstance(wait_in_queue, Unknown) or wait_in_queue.value <= seconds
+    return leaves_queue_in_time and not any(work.over(seconds) for work in analyses.slow_work.of(target))

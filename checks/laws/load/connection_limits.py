@@ -148,10 +148,12 @@ def pools_exceed_connections(store: Component, analyses: Analyses) -> Iterator[F
           ledger: {connections: {max: 200}}
     """
     if not isinstance(store, Network):
-        # A load multiple of 1.0 is the declared peak.
-        at_peak = crowded(store, analyses.load, 1.0, analyses.measures if stated(store.spec, "technology") else None)
+        # Look for crowding up to 1x the declared peak. If even the fewest replicas cause it, it is reported below.
+        documented_limits = analyses.measures if stated(store.spec, "technology") else None
+        at_peak = crowded(store, analyses.load, to=1.0, measures=documented_limits)
         if at_peak is not None and at_peak.by_load:
             yield _peak_crowding_finding(store, at_peak, analyses)
+
     limit = connection_limit(store)
     pools = pools_at(store)
     if limit is None:
@@ -159,7 +161,9 @@ def pools_exceed_connections(store: Component, analyses: Analyses) -> Iterator[F
     missing = sorted({name for pool in pools for name in pool.missing})
     measured_findings = list(_measured_peak_findings(store, limit, analyses))
     yield from measured_findings
-    if sum(pool.deploying for pool in pools) <= limit.usable:
+
+    connections_during_deploy = sum(pool.deploying for pool in pools)
+    if connections_during_deploy <= limit.usable:
         if missing and not measured_findings:
             raise Unknown(*missing)
         return
@@ -177,8 +181,10 @@ def _measured_peak_findings(server: Component, limit: ConnectionLimit, analyses:
     accepted = limit.usable_in_part
     if not peak:
         return
+    # Below the limit, report only a peak that the declared pools don't explain, as those have their own finding.
     if peak < accepted and (peak_beyond_pools(server) or 0) <= NEAR * accepted:
         return
+    # If the number of reserved connections is only a default, it takes the whole limit to be sure.
     was_full = peak >= (limit.most if limit.is_default_reserve else accepted)
     needed_limit = math.ceil(peak / NEAR) + limit.reserve
     effect = (
@@ -204,7 +210,7 @@ def _measured_peak_findings(server: Component, limit: ConnectionLimit, analyses:
             _raise_limit(server, limit, peak * limit.parts, analyses),
         ),
         related=(Related(server, "measured peak connections", "connections.peak"),),
-        when=4 if was_full else None,
+        when=4 if was_full else None,  # most urgent: it happens at the declared load
         key="in use",
     )
 
@@ -217,17 +223,23 @@ def _full_scale_finding(
     deploying = sum(pool.deploying for pool in pools)
     accepted = limit.usable
     unpooled = sum(pool.usual for pool in pools if pool.is_unpooled)
-    stated_limit = limit.most * limit.parts if limit.is_default_reserve else accepted
-    # Jobs may never run at the same time, so only the largest one is certain to count.
-    job_connections = sorted(pool.usual for pool in pools if isinstance(pool.holder, Job))
-    of_other_jobs = sum(job_connections[:-1])
-    total = at_full_scale if at_full_scale > stated_limit else deploying
-    is_certain = at_full_scale - unpooled - of_other_jobs > stated_limit
-    peak = stated(server.spec, "connections.peak")
-    if peak and peak <= NEAR * accepted and all(stated(pool.call.spec, "pool.opens") != "at-once" for pool in pools):
+    # Only exceeding what the manifest declares is certain, so a default reserve isn't subtracted here.
+    declared_limit = limit.most * limit.parts if limit.is_default_reserve else accepted
+    total = at_full_scale if at_full_scale > declared_limit else deploying
+    is_certain = _certain_connections(pools) > declared_limit
+
+    measured_peak = stated(server.spec, "connections.peak")
+    if (
+        measured_peak
+        and measured_peak <= NEAR * accepted
+        and all(stated(pool.call.spec, "pool.opens") != "at-once" for pool in pools)
+    ):
         is_certain = False  # the pools fill only while the store is slow
+
     scope_text = _where_limit_applies(server, limit)
-    reserve = f" ({show(limit.most)} minus {show(limit.reserve)} reserved by default)" * limit.is_default_reserve
+    reserve = ""
+    if limit.is_default_reserve:
+        reserve = f" ({show(limit.most)} minus {show(limit.reserve)} reserved by default)"
     terms = _format_pool_sum(pools, is_deploying=total != at_full_scale)
     return Finding(
         at=server,
@@ -253,8 +265,16 @@ def _full_scale_finding(
         covers=True,
         related=tuple(Related(pool.call, _describe_pool(pool), "pool.size") for pool in pools if pool.deploying),
         harm=4 if not unpooled and at_full_scale >= 2 * accepted else None,  # even half-full pools reach the limit
-        when=4 if is_certain else None,
+        when=4 if is_certain else None,  # most urgent: it happens at the declared load
     )
+
+
+def _certain_connections(pools: list[Pool]) -> int:
+    """Return the connections that surely count at full scale: not unpooled ones, and only those of the largest job."""
+    pooled = sum(pool.usual for pool in pools if not pool.is_unpooled)
+    # Jobs may never run at the same time.
+    job_connections = sorted(pool.usual for pool in pools if isinstance(pool.holder, Job))
+    return pooled - sum(job_connections[:-1])
 
 
 def _where_limit_applies(server: Component, limit: ConnectionLimit) -> str:
@@ -317,9 +337,12 @@ def _limit_that_fits(connections: int, limit: ConnectionLimit) -> int:
 
 def _remedy_at_peak(store: Component, crowding: Crowded, analyses: Analyses) -> Remedy:
     """Return up to two fixes for too many connections at peak: a smaller pool, a pooler or a higher limit."""
-    size = replace(crowding, most=crowding.most - _SPARE).size_that_fits
+    with_spare_connections = replace(crowding, most=crowding.most - _SPARE)
+    size = with_spare_connections.size_that_fits
     pool = next(pool for pool in pools_at(store) if pool.call is crowding.caller.call)
-    at_peak = replace(pool, processes=crowding.caller.replicas(1.0) * of_processes(pool.holder))
+    replicas_at_peak = crowding.caller.replicas(1.0)
+    at_peak = replace(pool, processes=replicas_at_peak * of_processes(pool.holder))
+
     options: list[Remedy] = []
     if size >= least_size(at_peak, analyses.load):
         options.append("Lower `pool.size` to " + edit("pool.size", size))
@@ -337,17 +360,18 @@ def _peak_crowding_finding(store: Component, crowding: Crowded, analyses: Analys
     # This is a separate finding: a user who accepts the finding at full scale assumes that the load never gets there.
     caller = crowding.caller
     name = caller.call.caller.label
-    replicas = show(caller.replicas(1.0), "replicas")
-    # Recount with each caller capped at the most replicas that it can run.
-    is_reached = (
-        sum(other.size * min(other.replicas(1.0), max(other.least, other.most)) for other in crowding.callers)
-        > crowding.most
-    )
+    replicas = show(caller.replicas(1.0), "replicas")  # at 1x the declared peak
+    # The limit is only reached if the callers can really scale that far.
+    reachable_connections = 0
+    for other in crowding.callers:
+        max_replicas = max(other.least, other.most)
+        reachable_connections += other.size * min(other.replicas(1.0), max_replicas)
+    is_reached = reachable_connections > crowding.most
     return Finding(
         at=caller.call,
         field="pool.size",
         severity=ERROR if is_reached and stated(store.spec, "connections.max") is not None else WARNING,
-        when=4 if is_reached else None,
+        when=4 if is_reached else None,  # most urgent: it happens at the declared load
         summary=f"peak needs {show(crowding.opened)} connections, '{store.label}' allows {show(crowding.most)}",
         message=(
             f"At peak, '{name}' needs {replicas}. The callers' pools then total {show(crowding.opened, 'connections')} "
@@ -375,12 +399,16 @@ def _describe_pool(pool: Pool) -> str:
     )
 
 
-def _connection_clears(pools: list[Pool], deploying: int, limit: ConnectionLimit, load: Load) -> Iterator[Clear]:
+def _connection_clears(
+    pools: list[Pool], total_during_deploy: int, limit: ConnectionLimit, load: Load
+) -> Iterator[Clear]:
     """Yield the higher limit that would fix the finding, and each pool size that would fix it alone."""
-    needed_limit = _limit_that_fits(deploying, limit)
+    needed_limit = _limit_that_fits(total_during_deploy, limit)
     yield Clear(limit.field, needed_limit, str(needed_limit), WARNING)
     for pool in pools:
         processes = pool.processes + pool.surge
-        size = (limit.usable - (deploying - pool.deploying)) // processes if processes else 0
-        if size >= least_size(pool, load) and pool.holder is pool.call.caller and not pool.is_unpooled:
+        used_by_other_pools = total_during_deploy - pool.deploying
+        size = (limit.usable - used_by_other_pools) // processes if processes else 0
+        is_callers_own_pool = pool.holder is pool.call.caller
+        if size >= least_size(pool, load) and is_callers_own_pool and not pool.is_unpooled:
             yield Clear("pool.size", size, str(size), WARNING, at=pool.call)

@@ -155,6 +155,7 @@ def _port_exhaustion_findings(call: Call, analyses: Analyses, options: Ports) ->
     rate_per_instance = rate / max(1, count)
     ports_taken = rate_per_instance / max(1, len(call.targets)) * options.time_wait
     if ports_taken <= options.ephemeral_ports:
+        # The instance count above is an upper bound, so passing requires the exact one.
         need(call, analyses.capacity.instances_at_peak(call.caller))
         return
     yield Finding(
@@ -268,7 +269,7 @@ def _idle_timeout_findings(call: Call) -> Iterator[Finding]:
 
 def _balancer_retries_resets(client: Element) -> bool:
     balancer = as_balancer(client) if isinstance(client, Network) else None
-    return balancer is not None and balancer.retries_on("reset", False)
+    return balancer is not None and balancer.retries_on("reset", writes=False)
 
 
 def _retries_resets(call: Call) -> bool:

@@ -134,16 +134,18 @@ def queue_outlives_deadline(service: Service, analyses: Analyses) -> Iterator[Fi
     deadline, first_to_stop, impatient_call = min(
         caller_timeouts, key=lambda entry: entry[0], default=(math.inf, service, callers[0])
     )
-    service_time = stated(service.spec, "capacity.service_time")
+    service_time = stated(service.spec, "capacity.service_time") or 0.0
     rate = estimated_rate(service)
     if _queue_stays_short(service, deadline * rate.value if isinstance(rate, Known) else 0.0):
         return
+
+    # A request waits until a full queue is served, or until the queue's own timeout.
     depth = queue.depth
     queue_timeout = queue.timeout
     drain_time = depth / rate.value if depth is not None and isinstance(rate, Known) and rate.value else None
     bounds = [bound for bound in (drain_time, queue_timeout) if bound is not None]
     longest = min(bounds, default=math.inf)
-    if not exceeds(longest + (service_time or 0.0), deadline):
+    if not exceeds(longest + service_time, deadline):
         if len(caller_timeouts) < len(callers):
             raise Unknown("services.*.calls.*.timeout")
         need(service, "capacity.service_time")
@@ -152,12 +154,20 @@ def queue_outlives_deadline(service: Service, analyses: Analyses) -> Iterator[Fi
         need(service, "queue.timeout", "queue.depth", rate)
     if longest == math.inf:
         raise NotApplicable  # LAW132 reports a queue without a limit
-    if deadline <= (service_time or 0.0):
+    if deadline <= service_time:
         raise NotApplicable  # no queue is short enough: the timeout is the cause
-    total = longest + (service_time or 0.0)
+
+    total = longest + service_time
     waiter = first_to_stop.label
     service_note = f" and then takes {show(service_time, 's')} to serve" if service_time else ""
     on_calls = passed_deadline(tuple(callers))
+    times = {
+        "time to serve a full queue": drain_time,
+        "time limit of the queue": queue_timeout,
+        "longest wait": longest,
+        "service time": service_time or None,
+        "callers' timeout": deadline,
+    }
     yield Finding(
         at=service,
         field="queue.timeout" if longest == queue_timeout else "queue.depth",
@@ -167,20 +177,12 @@ def queue_outlives_deadline(service: Service, analyses: Analyses) -> Iterator[Fi
             f"'{waiter}' times out after {show(deadline, 's')}"
         ),
         exposure=total / deadline,
-        evidence=(
-            *((Evidence("time to serve a full queue", drain_time, "s"),) if drain_time is not None else ()),
-            *((Evidence("time limit of the queue", queue_timeout, "s"),) if queue_timeout is not None else ()),
-            Evidence("longest wait", longest, "s"),
-            *((Evidence("service time", service_time, "s"),) if service_time else ()),
-            Evidence("callers' timeout", deadline, "s"),
-        ),
+        evidence=tuple(Evidence(name, seconds, "s") for name, seconds in times.items() if seconds is not None),
         formula="min(queue timeout, depth / rate per replica) + service time > caller timeout",
-        clears=tuple(
-            _clears_of_queue(deadline - (service_time or 0.0), rate.value if isinstance(rate, Known) else 0.0)
-        ),
+        clears=tuple(_clears_of_queue(deadline - service_time, rate.value if isinstance(rate, Known) else 0.0)),
         remedy=either(
             "Reject requests that have waited too long ("
-            + quoted_edit(f"queue.timeout: {round_down((deadline - (service_time or 0.0)) / 2, 's').text}")
+            + quoted_edit(f"queue.timeout: {round_down((deadline - service_time) / 2, 's').text}")
             + ")",
             "Propagate the caller's deadline (" + on_calls + " on the call)" if on_calls else "",
         ),
@@ -197,13 +199,14 @@ def _queue_stays_short(service: Service, served_in_time: float) -> bool:
         return True
     calls = list(calls_to(service))
     replicas = fewest(service)
-    in_flight = 0.0
     if service.entered_by or not calls:
-        return False
+        return False  # nothing is known to limit the requests of users or undeclared callers
+    in_flight = 0.0
     for call in calls:
-        if not adapts(call):
-            count = greatest(call.caller)
-            in_flight += limit_in_flight(call) * count.value if isinstance(count, Known) else math.inf
+        if adapts(call):
+            continue  # an adaptive concurrency limit backs off as the queue grows
+        max_callers = greatest(call.caller)
+        in_flight += limit_in_flight(call) * max_callers.value if isinstance(max_callers, Known) else math.inf
     fewest_replicas = replicas.value if isinstance(replicas, Known) else 1
     return in_flight < math.inf and in_flight <= served_in_time * fewest_replicas
 
@@ -324,7 +327,10 @@ def timeout_inversion(waiter: Call | Flow, analyses: Analyses) -> Iterator[Findi
             missing += [f"services.*.calls.*.{field}" for work in works for field in work.missing]
         else:
             yield from _callee_findings(call, outer_timeout.value, overruns, analyses)
-    need(call, outer_timeout, *([Unknown(*missing)] if missing else []))
+    if missing:
+        need(call, outer_timeout, Unknown(*missing))
+    else:
+        need(call, outer_timeout)
 
 
 def _overruns_of(callee: Caller, works: Iterable[Work], outer_timeout: float) -> list[TooLong]:
@@ -361,7 +367,10 @@ def _is_from_long_retries(call: Call, overrun: TooLong, analyses: Analyses) -> b
 
 
 def _without_long_retries(call: Call, outer_timeout: float, overrun: TooLong, analyses: Analyses) -> TooLong | None:
-    """Return the overrun of the calls that PRM082 does not report, or None if these end in time."""
+    """Return the overrun without the calls that are slow only through retries, or None if the rest ends in time.
+
+    PRM082 already reports those calls.
+    """
     while _is_from_long_retries(call, overrun, analyses):
         slowest = overrun.slow.calls[0]
         others = [other for other in overrun.calls if other is not slowest and other in slowest.caller.calls]
@@ -383,10 +392,14 @@ def _severity_of_inversion(call: Call, outer_timeout: float, overrun: TooLong, a
     # At most two attempts of such an optional read overlap.
     is_harmless_read = not call.is_hard and not call.may_write and overrun.seconds <= 2 * outer_timeout
     is_rare = not caller_retries and slowest.share() <= RARE_SHARE
-    if is_harmless_read or is_rare or (slow_call_count == 1 and _is_ended_by_target(slowest, outer_timeout)):
+    if is_harmless_read or is_rare:
         return INFO
+    if slow_call_count == 1 and _is_ended_by_target(slowest, outer_timeout):
+        return INFO
+
     is_long = exceeds(overrun.seconds, NARROW * outer_timeout)
     if slow_call_count > 1 or _overruns_only_with_late_answers(slowest, outer_timeout, analyses):
+        # Several responses must be slow at once, which is less likely.
         return WARNING if slow_call_count <= 2 and caller_retries and is_long else INFO
     if caller_retries and is_long:
         return ERROR
@@ -496,12 +509,15 @@ def _clears_of_inversion(overrun: TooLong, outer_timeout: float, call: Call, sev
         limit = at_most(outer_timeout, "s")
         yield Clear(inner.timeout_field, limit.value, limit.text, INFO)
     if call.total_timeout == path_limit(call) == math.inf:
-        step_times = [step.seconds for step in overrun.steps if len(step.calls) <= max(2, len(overrun.slow.calls))]
+        # No other limit ends the outer call first. Each step is the total wait with one more slow target.
+        most_slow_targets = max(2, len(overrun.slow.calls))
+        step_times = [step.seconds for step in overrun.steps if len(step.calls) <= most_slow_targets]
+        covers_every_case = len(step_times) == len(overrun.steps)
         limit = at_least(max(step_times), "s")
         yield Clear(
             call.timeout_field,
             limit.value,
             limit.text,
-            INFO if len(step_times) == len(overrun.steps) else severity,
+            INFO if covers_every_case else severity,
             at=call,
         )

@@ -135,14 +135,20 @@ def failure_state_overload(component: Component, analyses: Analyses) -> Iterator
     for takeover in overloading:
         summary = f"'{component.label}' can't absorb the load of '{takeover.lost.label}'"
         yield replace(_overload_finding(component, takeover, summary), concerns=(component, takeover.lost))
-    if not overloading and not analyses.load.solution.handled[component].total.complete:
+    if overloading:
+        return
+    is_load_fully_known = analyses.load.solution.handled[component].total.complete
+    if not is_load_fully_known:
         need(component, analyses.load.requests(component))
 
 
 def _is_harmless(component: Component, takeover: TakenOver) -> bool:
     """Return whether the overloaded component only rejects calls that are optional or have a further fallback."""
-    covered = (not call.spec.required or component in call.fallbacks[:-1] for call in takeover.calls)
-    return takeover.refuses and not takeover.before and bool(takeover.calls) and all(covered)
+    rejects_excess = takeover.refuses
+    has_load_of_its_own = bool(takeover.before)
+    if not rejects_excess or has_load_of_its_own or not takeover.calls:
+        return False
+    return all(not call.spec.required or component in call.fallbacks[:-1] for call in takeover.calls)
 
 
 def _overload_finding(component: Component, takeover: TakenOver, summary: str) -> Finding:
@@ -191,23 +197,26 @@ def _advise_more_capacity(component: Component, use: Use) -> Remedy:
     advice = f"Raise {what} '{component.short_label}' to handle "
     if isinstance(component, External) and isinstance(stated(component.spec, field), float):
         return advice + edit(field, rate.text)
-    multiple = rate.value / use.capacity if use.capacity else 0.0
-    count = greatest(component) if isinstance(component, Service) else None
-    if multiple and isinstance(count, Known):
-        replicas = int(at_least(count.value * use.share / NEAR).value)
+
+    scale_factor = rate.value / use.capacity if use.capacity else 0.0
+    max_replicas = greatest(component) if isinstance(component, Service) else None
+    if scale_factor and isinstance(max_replicas, Known):
+        replicas = int(at_least(max_replicas.value * use.share / NEAR).value)
         return scale_to(component, replicas) + f", so it can serve {show(use.load, '/s')} with headroom"
+
+    # Otherwise scale up the declared capacities. Those of a topic are its broker's.
     owner = component.host if isinstance(component, Topic) else component
     # Reads and writes share a store, so both capacities grow alike.
     fields = ["capacity.reads", "capacity.writes"]
     if isinstance(component, Topic):
         fields = [use.field]
-    needed = {name: multiple * (stated(owner.spec, name) or 0.0) for name in fields}
+    needed = {name: scale_factor * (stated(owner.spec, name) or 0.0) for name in fields}
     unit = "B/s" if use.field == "capacity.throughput" else "/s"
-    values = [quoted_edit(f"{name}: {round_up(new, unit).text}", owner) for name, new in needed.items() if new]
-    if not values:
+    edits = [quoted_edit(f"{name}: {round_up(new, unit).text}", owner) for name, new in needed.items() if new]
+    if not edits:
         return advice + manual_step(rate.text)
     place = "" if owner is component else f" on '{owner.label}'"
-    return advice + f"{rate.text} (" + joined(", ", values) + f"{place})"
+    return advice + f"{rate.text} (" + joined(", ", edits) + f"{place})"
 
 
 def _advise_default_answer(component: Component, lost: Component) -> Remedy:
@@ -336,8 +345,10 @@ def _deploy_capacity_findings(service: Service, analyses: Analyses) -> Iterator[
         raise NotApplicable  # messages wait; LAW130 reports too little capacity at all times
     replicas_left = count - _unavailable_in_deploy(service, count)
     if not exceeds(load, replicas_left * rate):
+        # The values above may be only bounds, so passing requires the exact ones.
         need(service, peak, analyses.capacity.instances_at_peak(service))
         return
+
     mean = analyses.load.mean_of(service)
     exceeds_mean = isinstance(mean, Known) and exceeds(mean.value, replicas_left * rate)
     # Search from the current replica count up to about ten times as many.
@@ -348,6 +359,9 @@ def _deploy_capacity_findings(service: Service, analyses: Analyses) -> Iterator[
     )
     is_fixed = isinstance(stated(service.spec, "replicas"), int) and isinstance(peak, Known)
     field = "strategy" if given(service.spec.deploy).strategy == "recreate" else "max_unavailable"
+    clears: tuple[Clear, ...] = ()
+    if is_fixed and needed_replicas is not None:
+        clears = (Clear("replicas", needed_replicas, str(needed_replicas), WARNING),)
     yield Finding(
         at=service,
         field=f"deploy.{field}",
@@ -367,21 +381,19 @@ def _deploy_capacity_findings(service: Service, analyses: Analyses) -> Iterator[
             Evidence("rate of one replica", rate, "/s"),
         ),
         formula="capacity = (replicas at peak - max_unavailable) x rate per replica",
-        clears=(Clear("replicas", needed_replicas, str(needed_replicas), WARNING),)
-        if is_fixed and needed_replicas is not None
-        else (),
-        remedy=(
-            "Start new instances before old ones stop ("
-            + quoted_edit("deploy: {strategy: rolling, max_unavailable: 0}")
-            + ")."
-            if field == "strategy"
-            else "Set `deploy.max_unavailable` to "
-            + edit("deploy.max_unavailable", 0)
-            + " and `deploy.max_surge` to "
-            + edit("deploy.max_surge", 1)
-            + " or more."
-        ),
+        clears=clears,
+        remedy=_advise_starting_first(is_recreated=field == "strategy"),
     )
+
+
+def _advise_starting_first(*, is_recreated: bool) -> Remedy:
+    """Return advice to deploy so that new instances start before old ones stop."""
+    if is_recreated:
+        rolling = quoted_edit("deploy: {strategy: rolling, max_unavailable: 0}")
+        return "Start new instances before old ones stop (" + rolling + ")."
+    unavailable = edit("deploy.max_unavailable", 0)
+    extra = edit("deploy.max_surge", 1)
+    return "Set `deploy.max_unavailable` to " + unavailable + " and `deploy.max_surge` to " + extra + " or more."
 
 
 def _unavailable_in_deploy(service: Service, count: int) -> int:

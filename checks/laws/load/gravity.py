@@ -288,7 +288,9 @@ def chatty_across_regions(service: Service, analyses: Analyses) -> Iterator[Find
     elif promises_a_latency(service) and (finding := _slow_chain_finding(service, analyses)) is not None:
         yield finding
     elif missing or (trips and not requests):
-        raise Unknown(*missing, *(() if requests else ("slo.latency_p99",)))
+        # `requests` only has those with a latency SLO to compare with.
+        missing_slo = () if requests else ("slo.latency_p99",)
+        raise Unknown(*missing, *missing_slo)
 
 
 def _longest_trip(request: Request) -> Trip:

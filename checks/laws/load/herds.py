@@ -152,8 +152,9 @@ def _is_held_back(reached: Reached, herds: dict[Call, Herd]) -> bool:
     The reached component may reject it, or a limit in front of it.
     """
     limit = rate_limit(reached.component)
-    rejects_excess = refuses_excess(reached.component) and (limit is None or not exceeds(limit, reached.most))
-    if not rejects_excess and exceeds(reached.admitted, reached.most):
+    max_capacity = reached.most
+    rejects_excess = refuses_excess(reached.component) and (limit is None or not exceeds(limit, max_capacity))
+    if not rejects_excess and exceeds(reached.admitted, max_capacity):
         return False
     return all(_spreads_retries(herd) for herd in herds.values())
 
@@ -163,7 +164,8 @@ def _is_shielded(reached: Reached, herds: dict[Call, Herd]) -> bool:
     uses = [edge.item for edge in request_edges(reached.component)]
     # A limit in each member of the herd does not limit their sum.
     limited_calls = [call for call in uses if isinstance(call, Call) and call not in herds and limits_calls(call)]
-    return bool(uses) and len(limited_calls) == len(uses) and not overrun(limited_calls, reached.most)
+    all_are_limited = bool(uses) and len(limited_calls) == len(uses)
+    return all_are_limited and not overrun(limited_calls, capacity=reached.most)
 
 
 def _spreads_retries(herd: Herd) -> bool:
@@ -175,15 +177,21 @@ def _spreads_retries(herd: Herd) -> bool:
 def _worst_overload(caller: Component, herds: dict[Call, Herd], reached: Iterable[Reached]) -> Finding | None:
     """Return the finding for the target that these herds overload most, or None."""
     exposed = [target for target in reached if not _is_held_back(target, herds) and not _is_shielded(target, herds)]
-    overloaded = [
-        target for target in exposed if target.now and exceeds(_longest_wait(target, herds), _shortest_timeout(herds))
-    ]
+    overloaded = []
+    for target in exposed:
+        capacity_before_scaling = target.now
+        if capacity_before_scaling and exceeds(_longest_wait(target, herds), _shortest_timeout(herds)):
+            overloaded.append(target)
     if not overloaded:
         return None
+
+    # Prefer a target that the callers can't do without, then the highest ratio of load to capacity.
     needed_components = needed_by(herds)
     worst = max(overloaded, key=lambda target: (target.component in needed_components, target.rate / target.now))
     finding = _herd_finding(caller, herds, worst)
-    return finding if worst.component in needed_components else replace(finding, severity=WARNING, harm=2)
+    if worst.component in needed_components:
+        return finding
+    return replace(finding, severity=WARNING, harm=2)  # ranks as a slowdown, not an outage
 
 
 def _herd_finding(caller: Component, herds: dict[Call, Herd], worst: Reached) -> Finding:
@@ -197,11 +205,11 @@ def _herd_finding(caller: Component, herds: dict[Call, Herd], worst: Reached) ->
     exceeds_max_capacity = exceeds(worst.rate, worst.most)
     target = worst.component
     is_client = isinstance(caller, Client)
-    is_call = largest_herd.call in largest_herd.call.caller.calls
+    is_declared_call = largest_herd.call in largest_herd.call.caller.calls
     mean = worst.mean if worst.mean < worst.now else 0.0  # jitter spreads only the herd
     needed_spread = round_up(largest_herd.spread * (worst.rate - mean) / (worst.now - mean), "s")
     field = "reconnect.jitter" if is_client else "jitter"
-    spread = edit(field, needed_spread.text) if is_call else manual_step(needed_spread.text)
+    spread = edit(field, needed_spread.text) if is_declared_call else manual_step(needed_spread.text)
     callers = f"'{caller.label}' {'clients' if is_client else 'instances'}"
     served = show(worst.most if exceeds_max_capacity else worst.now, "/s") + (
         "" if exceeds_max_capacity else " until autoscaling adds replicas"
@@ -209,7 +217,7 @@ def _herd_finding(caller: Component, herds: dict[Call, Herd], worst: Reached) ->
     is_temporary = all(worst.most and thins_out(call, largest_herd.spread * worst.rate / worst.most) for call in herds)
     return Finding(
         at=caller if is_client else largest_herd.call,
-        field=field if is_call else "",
+        field=field if is_declared_call else "",
         severity=ERROR if exceeds_max_capacity and not is_estimated(target) and not is_temporary else WARNING,
         summary=f"a thundering herd overloads '{target.label}'",
         message=(
@@ -230,7 +238,7 @@ def _herd_finding(caller: Component, herds: dict[Call, Herd], worst: Reached) ->
         remedy=(
             "Add a random delay of up to "
             + spread
-            + f" before each caller's first request (`{field}`{'' if is_call else ' on the call'})."
+            + f" before each caller's first request (`{field}`{'' if is_declared_call else ' on the call'})."
         ),
         related=(Related(target, f"serves {show(worst.now, '/s')}", "capacity"),),
     )

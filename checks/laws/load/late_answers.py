@@ -116,6 +116,8 @@ def timeout_cuts_into_slo(waiter: Call | Flow, analyses: Analyses) -> Iterator[F
     if slo is None:
         yield from _short_timeout_findings(call, analyses)
         return
+
+    # The declared percentiles only bound the share of failed requests from below and above.
     latency = one_of([analyses.latencies.quantiles(target) for target in call.targets])
     limit, attempts = need(call, try_limit(call), tries_of_slow(call))
     losses = _TimeoutLosses(slo.share, max(1, round(call.spec.per_request)), attempts)
@@ -126,6 +128,7 @@ def timeout_cuts_into_slo(waiter: Call | Flow, analyses: Analyses) -> Iterator[F
         if late_share is None:
             yield from _short_timeout_findings(call, analyses)
         elif exceeds(max_failed_share, slo.budget):
+            # The budget lies between the bounds, so ask for the percentile that would decide.
             raise Unknown(f"{_target_section(call)}.*.{field_of(losses.quantile(slo.budget))}")
         return
     longer = _longer_timeout_clear(call, latency, losses, slo.budget)
@@ -259,16 +262,22 @@ class _TimeoutLosses:
 
     def of(self, late: float) -> float:
         """Return the share of requests that fail if the share `late` of the responses comes after the timeout."""
-        return self.share * slow_share(math.pow(late, self.attempts), self.leaves)
+        all_attempts_late = math.pow(late, self.attempts)
+        calls_per_request = self.leaves
+        any_call_fails = slow_share(all_attempts_late, calls_per_request)
+        return self.share * any_call_fails
 
     def quantile(self, budget: float) -> float:
         """Return the quantile of the target's latency that must be within the timeout to meet the budget."""
-        allowed = min(1.0, budget / self.share / self.leaves)
-        return 1 - math.pow(allowed, 1 / self.attempts) if self.attempts else 1.0
+        calls_per_request = self.leaves
+        allowed_per_call = min(1.0, budget / self.share / calls_per_request)
+        # A call fails only if all its attempts are late, so each attempt may be late more often.
+        return 1 - math.pow(allowed_per_call, 1 / self.attempts) if self.attempts else 1.0
 
 
 def _longer_timeout_clear(call: Call, latency: Quantiles, losses: _TimeoutLosses, budget: float) -> Clear:
-    """Return the timeout that includes the slowest declared quantile that the budget requires."""
+    """Return a timeout that covers every declared percentile that the error budget can't afford to cut off."""
+    # A timeout just below the p99, for example, makes at least 1 - 0.99 of the responses late.
     needed = max(seconds for quantile, seconds in latency.points if exceeds(losses.of(1 - quantile), budget))
     limit = at_least(needed, "s")
     field = call.timeout_field

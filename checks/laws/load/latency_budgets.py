@@ -159,7 +159,10 @@ def _describe_slo(name: str, limit: LatencyLimit) -> str:
 def _target_slo_finding(call: Call, limit: LatencyLimit, analyses: Analyses) -> Finding | None:
     """Return a warning if the target has no measured latency, and its SLA or SLO allows more than the limit."""
     target = call.target
-    if target is None or analyses.latencies.seen_by_caller(call).points:
+    if target is None:
+        return None
+    known_percentiles = analyses.latencies.seen_by_caller(call).points
+    if known_percentiles:
         return None
     latency_at_slo = analyses.latencies.as_promised.seen_by_caller(call)
     slowest = LatencyTerm(latency_at_slo, limit.share).least(limit.q)
@@ -183,11 +186,13 @@ def _cache_miss_finding(call: Call, limit: LatencyLimit, analyses: Analyses) -> 
     if not isinstance(cache, Cache) or cache.backed_by is None or cache.spec.hit_ratio is None:
         return None
     limit = replace(limit, share=limit.share * (1.0 - cache.spec.hit_ratio))
-    if call.writes or not exceeds(limit.share, 1 - limit.q):
+    if call.writes:
         return None
-    latency = analyses.latencies.quantiles(cache.backed_by).no_longer_than(
-        analyses.latencies.seen_by_caller(call).longest
-    )
+    if not exceeds(limit.share, 1 - limit.q):
+        return None  # misses are too rare to affect this percentile
+    store_latency = analyses.latencies.quantiles(cache.backed_by)
+    longest_wait = analyses.latencies.seen_by_caller(call).longest
+    latency = store_latency.no_longer_than(longest_wait)
     slowest = LatencyTerm(latency, limit.share).least(limit.q)
     if not exceeds(slowest, limit.seconds):
         return None
@@ -365,32 +370,36 @@ def _check_latency_slo(owner: Flow | Component, limit: LatencyLimit, analyses: A
     """Return a finding if the latency SLO is at risk, None if it is met, or the missing field that would decide."""
     bounds = analyses.latencies.bounds(owner, limit.q, limit.seconds)
     path = bounds.path
-    low = bounds.largest_part
+    slowest_part = bounds.largest_part
     # A single call or network exceeds the limit on its own.
-    if exceeds(low, limit.seconds):
-        return _over_budget_finding(owner, limit, low, bounds.most_at_entry, bounds.slowest_call)
+    if exceeds(slowest_part, limit.seconds):
+        return _over_budget_finding(owner, limit, slowest_part, bounds.most_at_entry, bounds.slowest_call)
     for network, seconds in bounds.least_by_network.items():
         if exceeds(seconds, limit.seconds):
-            return _over_budget_finding(owner, limit, seconds, math.inf, None, network)
+            return _over_budget_finding(owner, limit, low=seconds, high=math.inf, slowest=None, network=network)
     if bounds.is_kept_at_entry:
-        return None
+        return None  # the entry's own latency shows that the SLO is met
+
     # Next, compare means. The entry's own mean only counts if the SLO covers all of its requests.
-    by_mean = bounds.least_by_mean
+    least_by_mean = bounds.least_by_mean
     covers_all_requests = not isinstance(owner, Flow) or owner.spec.operation is None
     entry_mean = bounds.mean_at_entry if covers_all_requests and len(path.entry.entered_by) <= 1 else 0.0
-    if exceeds(path.mean, limit.seconds) and (path.mean >= entry_mean or exceeds(by_mean, limit.seconds)):
-        return _mean_over_budget_finding(owner, limit, path, certain=exceeds(by_mean, limit.seconds))
+    if exceeds(path.mean, limit.seconds) and (path.mean >= entry_mean or exceeds(least_by_mean, limit.seconds)):
+        return _mean_over_budget_finding(owner, limit, path, certain=exceeds(least_by_mean, limit.seconds))
     if exceeds(entry_mean, limit.seconds):
         return _slow_entry_finding(owner, limit, path.entry, entry_mean)
+
     # Finally, compare the upper bound, which can only show a possible miss.
-    high = bounds.most_of_calls
-    is_upper_bound_over = high < math.inf and exceeds(high, limit.seconds)
+    upper_bound = bounds.most_of_calls
+    is_upper_bound_over = upper_bound < math.inf and exceeds(upper_bound, limit.seconds)
     if is_upper_bound_over and _is_transit_reported_elsewhere(owner, limit, path, analyses):
-        high = path.if_slow_together(limit.q, with_transit=False)
-    if exceeds(high, limit.seconds) and high < math.inf:
+        upper_bound = path.if_slow_together(limit.q, with_transit=False)
+    if exceeds(upper_bound, limit.seconds) and upper_bound < math.inf:
         note = describe_timeout_in_bound(path, limit.q)
-        return _possibly_over_budget_finding(owner, limit, max(low, by_mean), high, path.leaves, note)
-    partial_finding = _known_calls_finding(owner, limit, analyses) if high == math.inf else None
+        return _possibly_over_budget_finding(
+            owner, limit, max(slowest_part, least_by_mean), upper_bound, path.leaves, note
+        )
+    partial_finding = _known_calls_finding(owner, limit, analyses) if upper_bound == math.inf else None
     return partial_finding or f"services.*.{field_of(limit.q)}"  # the work of the entry itself comes on top
 
 
@@ -398,7 +407,7 @@ def _slow_entry_finding(owner: Flow | Component, limit: LatencyLimit, entry: Com
     """Return the warning that the entry's mean latency is above the limit."""
     # It is only a warning, because a few very slow requests could explain the mean.
     return replace(
-        _over_budget_finding(owner, limit, mean, math.inf, None),
+        _over_budget_finding(owner, limit, low=mean, high=math.inf, slowest=None),
         severity=WARNING,
         message=f"{_describe_slo(owner.name, limit)}, but '{entry.label}' takes {show(mean, 's')} on average",
         clears=(),
@@ -505,12 +514,17 @@ def describe_timeout_in_bound(path: Path, q: float) -> str:
     if tail is None:
         return ""
     part = tail.step.part
-    needed_quantile = share_quantile(1 - (1 - q) / part.count, part.share)
-    fields = (f"`latency.{name}`" for name, quantile in NAMES.items() if not exceeds(needed_quantile, quantile))
+    # Repeated calls share the slow requests that the SLO allows: a p99 over 10 calls needs the p99.9 of one.
+    slow_share_per_call = (1 - q) / part.count
+    needed_quantile = share_quantile(1 - slow_share_per_call, part.share)
+    sufficient_fields = (
+        f"`latency.{name}`" for name, quantile in NAMES.items() if not exceeds(needed_quantile, quantile)
+    )
     repeats = f"is called {part.count:,} times and " if part.count > 1 else ""
     return (
-        f"{name_targets(tail.step.call)} {repeats}declares no {next(fields, 'high enough percentile')}, so the upper "
-        f"bound counts the {show(tail.seconds, 's')} until the call to {name_targets(tail.limited_by)} times out"
+        f"{name_targets(tail.step.call)} {repeats}declares no {next(sufficient_fields, 'high enough percentile')}, "
+        "so the upper bound counts the "
+        f"{show(tail.seconds, 's')} until the call to {name_targets(tail.limited_by)} times out"
     )
 
 

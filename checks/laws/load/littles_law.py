@@ -103,18 +103,22 @@ def concurrency_below_littles_law(service: Service, analyses: Analyses) -> Itera
             capacity: {concurrency: 64, service_time: 100ms}
     """
     time_field = slot_time_field(service)
-    time_by_calls = 0.0
     if analyses.load.only_consumes(service):
         raise NotApplicable
     load = analyses.load.requests(service)
     exact_count = analyses.capacity.instances_at_peak(service)
     rate = load.value if isinstance(load, Known) else analyses.load.at_least(service)
+
+    # If the time per request isn't declared, the service's calls and operations give a lower bound.
+    time_by_calls = 0.0
     if stated(service.spec, time_field) is None:
         time_by_calls = max(analyses.latencies.path_of(service).mean, time_by_operations(service))
     service_time = Known(time_by_calls) if time_by_calls else time_field
     known_time = time_by_calls or stated(service.spec, time_field) or 0.0
     if trigger_finding := _trigger_limit_finding(service, rate, known_time):
         yield trigger_finding
+
+    # Little's law: requests in flight = rate x time.
     workers_each = _concurrency_per_replica(service)
     assumed_default = "".join(workers_each.sources) if isinstance(workers_each, Known) else ""
     time, concurrency, count = need(service, service_time, workers_each, analyses.capacity.most_at_peak(service))
@@ -125,14 +129,16 @@ def concurrency_below_littles_law(service: Service, analyses: Analyses) -> Itera
     # If the rate per replica is exceeded and is the tighter limit, LAW130 reports that instead.
     is_rate_tighter = overloaded and per_replica * time < concurrency
     if not available or not exceeds(in_flight, HEADROOM * available) or is_rate_tighter:
+        # Bounds and medians can't prove that the load fits, so ask for the exact values.
         need(service, load, exact_count, "capacity.service_time" if time_field == "latency.p50" else time_field)
         if assumed_default:
             need(service, "capacity.concurrency")  # a default value can't prove that the load fits
         return
-    is_known = isinstance(load, Known) and isinstance(exact_count, Known)
+
+    is_exact = isinstance(load, Known) and isinstance(exact_count, Known) and not time_by_calls
     has_service_time = time_field == "capacity.service_time" and not time_by_calls
     is_certain = overloaded or (exceeds(in_flight, available) and has_service_time)
-    at_least_text = "" if is_known and not time_by_calls else "at least "
+    at_least_text = "" if is_exact else "at least "
     risk = "" if exceeds(in_flight, available) else ". Above 75% utilisation, bursts hit that limit"
     finding = Finding(
         at=service,
@@ -153,11 +159,9 @@ def concurrency_below_littles_law(service: Service, analyses: Analyses) -> Itera
             Evidence("slots", available),
         ),
         formula="in flight = peak load x service time; limit = replicas x concurrency",
-        clears=tuple(_concurrency_clears(service, rate, time, concurrency, count))
-        if is_known and not time_by_calls
-        else (),
+        clears=tuple(_concurrency_clears(service, rate, time, concurrency, count)) if is_exact else (),
         remedy=_advise_more_workers(service, in_flight, concurrency, count, analyses.surges.at(service)),
-        harm=overload_harm(in_flight / available) if is_certain else 2,
+        harm=overload_harm(in_flight / available) if is_certain else 2,  # 2 ranks as a slowdown
         assumes=assumed_default,
         traits=default_trait_if(bool(assumed_default)),
     )

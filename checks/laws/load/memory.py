@@ -108,45 +108,44 @@ def memory_below_in_flight_work(service: Service, analyses: Analyses) -> Iterato
     admitted = places_of(service)
     if isinstance(admitted, Known) and per_request and not exceeds(working_set + admitted.value * per_request, limit):
         return  # all admitted requests fit, however slow the dependencies are
+
+    # Memory can run out in three cases: at the normal peak, while working off a backlog, or with a slow dependency.
     usual, when_slow = _requests_in_flight(service, analyses) if per_request else (Known(0.0), Known(0.0))
     at_peak = min(_value_or_infinity(usual), _value_or_infinity(admitted))
     is_full_at_peak = isinstance(usual, Known) and exceeds(working_set + at_peak * per_request, limit)
-    in_flight = at_peak if is_full_at_peak else min(_value_or_infinity(admitted), _value_or_infinity(when_slow))
     concurrency = stated(service.spec, "capacity.concurrency") or 0.0
-    has_backlog = (
-        not is_full_at_peak
-        and analyses.load.only_consumes(service)
-        and exceeds(working_set + concurrency * per_request, limit)
-    )
-    if has_backlog:
+    if is_full_at_peak:
+        in_flight = at_peak
+        start = "An"
+        requests_formula = "peak load per instance x mean time"
+    elif analyses.load.only_consumes(service) and exceeds(working_set + concurrency * per_request, limit):
         in_flight = concurrency
-    elif not exceeds(working_set + in_flight * per_request, limit) or (not is_full_at_peak and sheds_load(service)):
-        return
-    elif not is_full_at_peak:
+        start = "With a backlog, an"
+        requests_formula = "concurrency"
+    else:
+        most_in_flight = min(_value_or_infinity(admitted), _value_or_infinity(when_slow))
+        if not exceeds(working_set + most_in_flight * per_request, limit) or sheds_load(service):
+            return
         in_flight = _least_requests_when_slow(service, admitted, when_slow, analyses)
         if not exceeds(working_set + in_flight * per_request, limit):
-            need(service, admitted, when_slow)
+            need(service, admitted, when_slow)  # only the upper bound is too high, so ask for the missing fields
+        start = "If a dependency is slow, an"
+        requests_formula = "min(normal requests + requests waiting for the slow dependency, concurrency + queue depth)"
     if in_flight == math.inf:
         raise NotApplicable  # no-timeout and unbounded-queue report the causes
+
     total = working_set + in_flight * per_request
     needed_when_slow = working_set + per_request * _finite_requests_when_slow(service, admitted, when_slow, analyses)
     fitting = (limit - working_set) / per_request if per_request else 0.0
-    condition = "With a backlog" if has_backlog else "If a dependency is slow"
-    start = "An" if is_full_at_peak else f"{condition}, an"
+    max_requests = fitting if per_request else math.inf
     when = " at peak" if is_full_at_peak else ""
     unlimited = "" if concurrency or is_full_at_peak else ". `capacity.concurrency` is not set"
-    if is_full_at_peak:
-        requests_formula = "peak load per instance x mean time"
-    elif has_backlog:
-        requests_formula = "concurrency"
-    else:
-        requests_formula = "min(normal requests + requests waiting for the slow dependency, concurrency + queue depth)"
     yield Finding(
         at=service,
         field=limit_field,
         severity=ERROR if is_full_at_peak else WARNING,
         harm=OUTAGE if is_full_at_peak else None,  # each new instance is killed again
-        when=4 if is_full_at_peak else None,
+        when=4 if is_full_at_peak else None,  # most urgent: it happens at the declared load
         summary=f"'{service.label}' can run out of memory",
         message=(
             f"{start} instance of '{service.label}' needs {show(total, 'B')} with "
@@ -165,15 +164,7 @@ def memory_below_in_flight_work(service: Service, analyses: Analyses) -> Iterato
             "memory in use = working set + requests per instance x memory per request; requests per instance = "
             + requests_formula
         ),
-        clears=tuple(
-            _memory_clears(
-                limit_field,
-                service,
-                total,
-                (limit - working_set) / per_request if per_request else math.inf,
-                is_full_at_peak,
-            )
-        ),
+        clears=tuple(_memory_clears(limit_field, service, total, max_requests, is_full_at_peak)),
         remedy=_memory_remedy(limit_field, total, needed_when_slow, fitting, is_full_at_peak=is_full_at_peak),
     )
 

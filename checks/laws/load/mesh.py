@@ -69,7 +69,10 @@ def is_meshed(service: Service) -> bool:
 
 
 def _lowest_peer_ceiling(service: Service) -> Any:
-    """Return the lowest ceiling that peers use up, or None. Its `grows_with` decides, or else its name."""
+    """Return the lowest of the service's `ceilings` that connections to peers count towards, or None.
+
+    Ceilings that declare this with `grows_with` come first. Otherwise, a word such as "thread" in the name decides.
+    """
     ceilings = stated(service.spec, "ceilings") or ()
     by_growth = []
     by_name = []
@@ -147,6 +150,7 @@ def mesh_over_ceiling(service: Service, analyses: Analyses) -> Iterator[Finding]
     ceiling = _lowest_peer_ceiling(service)
     limit = Unknown("ceilings") if ceiling is None else Known(float(ceiling.max))
     counts_sockets = ceiling is not None and any(word in ceiling.name.lower() for word in SOCKET_WORDS)
+    # Unless declared otherwise, each peer takes one socket.
     per_peer_source = (
         Known(1) if counts_sockets and stated(service.spec, "peers.threads_each") is None else "peers.threads_each"
     )
@@ -156,16 +160,17 @@ def mesh_over_ceiling(service: Service, analyses: Analyses) -> Iterator[Finding]
     needed = held_by_each(members, per_peer)
     if not exceeds(needed, NEAR * maximum):
         return
+
     name = ceiling.name
     max_members = most_members(NEAR * maximum, per_peer)
     field = instances_field(service)
     field = field if isinstance(stated(service.spec, field), int) else f"{field}.max"
     clears: tuple[Clear, ...] = ()
+    fewer: Remedy = f"Switch to larger instances, then lower `{field}`"
+    # With cells or extra instances during a deploy, the size of the mesh isn't the value of that field.
     if max_members is not None and members == max_instances and max_members >= 1:
         clears = (Clear(field, max_members, str(max_members), WARNING),)
-    fewer: Remedy = f"Switch to larger instances, then lower `{field}`"
-    if clears:
-        most = round_down(float(clears[0].value))
+        most = round_down(float(max_members))
         fewer = "Switch to larger instances, then lower " + named_edit(field, most.text)
         if (stated(service.spec, "replicas.min") or 0) > most.value:
             fewer += " and " + named_edit("replicas.min", most.text)

@@ -132,9 +132,11 @@ def pool_below_littles_law(call: Call, analyses: Analyses) -> Iterator[Finding]:
     available = per_instance * count
     is_unlimited = size == 0 and stated(call.spec, "pool.bounded") is False
     if is_unlimited or not count or not exceeds(offered, HEADROOM * available):
+        # The values above may be only bounds, so passing requires the exact ones.
         unknown_usage = () if missing is None else (missing,)
         need(call, *unknown_usage, exact_count, *map(analyses.load.of_call, calls_in_pool))
         return
+
     is_certain = exceeds(offered, available) and all(
         stated(other.spec, "pool.hold") is not None for other in calls_in_pool
     )
@@ -166,7 +168,7 @@ def pool_below_littles_law(call: Call, analyses: Analyses) -> Iterator[Finding]:
             "Release connections sooner (`pool.hold`)" if size else _NO_LIMIT,
         ),
         related=tuple(Related(other, "uses the same pool", "pool.name") for other in calls_in_pool[1:]),
-        harm=overload_harm(exposure) if is_certain else 2,
+        harm=overload_harm(exposure) if is_certain else 2,  # 2 ranks as a slowdown
     )
 
 
@@ -178,23 +180,29 @@ def _pooler_findings(call: Call, pooler: Network, analyses: Analyses) -> Iterato
     pooled_calls = next(
         (calls for calls, pool_size in server_pools(pooler) if pool_size == size and call in calls), None
     )
-    if pooled_calls is None or pooled_calls[0] is not call or size is None:
+    if pooled_calls is None or size is None:
         return
+    if pooled_calls[0] is not call:
+        return  # report each pool once, for its first call
+
     in_use, missing = lower_bound_sum(connections_in_use(other, analyses.load) for other in pooled_calls)
     available = size * serving_nodes(pooler)
     if not available or not exceeds(in_use.value, HEADROOM * available):
         return
+
     is_over = exceeds(in_use.value, available)
     needed_size = at_least(size * in_use.value / (HEADROOM * available))
     is_stated_as_field = size == stated(pooler.spec, "connections.max")
     size_text = edit_pooler_size(pooler, int(needed_size.value))
     setting = "`connections.max`" if is_stated_as_field else "the pool size in `settings`"
+    is_certain = is_over and all(stated(other.spec, "pool.hold") is not None for other in pooled_calls)
+    clears: tuple[Clear, ...] = ()
+    if missing is None and is_stated_as_field:
+        clears = (Clear("connections.max", needed_size.value, needed_size.text, WARNING),)
     yield Finding(
         at=pooler,
         field="connections.max" if is_stated_as_field else "settings",
-        severity=ERROR
-        if is_over and all(stated(other.spec, "pool.hold") is not None for other in pooled_calls)
-        else WARNING,
+        severity=ERROR if is_certain else WARNING,
         summary=f"'{pooler.label}' needs {show(in_use.value / available, 'fraction')} of its connections",
         message=(
             f"Callers need {'' if missing is None else 'at least '}{show(in_use.value, 'connections')} through "
@@ -204,9 +212,7 @@ def _pooler_findings(call: Call, pooler: Network, analyses: Analyses) -> Iterato
         exposure=in_use.value / available,
         evidence=(Evidence("connections in use", in_use.value), Evidence("connections", available)),
         formula="in use = sum of calls per second x hold",
-        clears=(Clear("connections.max", needed_size.value, needed_size.text, WARNING),)
-        if missing is None and is_stated_as_field
-        else (),
+        clears=clears,
         remedy=either(
             "Release connections sooner",
             f"Set {setting} on '{pooler.label}' to " + size_text + f", if {name_targets(call)} accepts that many",

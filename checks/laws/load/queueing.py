@@ -179,10 +179,12 @@ def _service_findings(service: Service, analyses: Analyses) -> Iterator[Finding]
         need(service, load, rate, max_replicas)
         if not offered:
             raise NotApplicable
+        # Nothing is missing, so the capacity is zero. Point at the field that makes it so.
         size_fields = ("capacity.per_replica", "capacity.concurrency")
         field = next((name for name in size_fields if stated(service.spec, name) == 0), replica_count_field(service))
         yield serves_nothing(service, field, Evidence("load.peak", offered, "/s"))
         return
+
     objective = analyses.capacity.latency_objective(service)
     station = _queueing_station(service, objective, offered, rate.value)
     if offered >= max_replicas.value * rate.value:
@@ -191,6 +193,8 @@ def _service_findings(service: Service, analyses: Analyses) -> Iterator[Finding]
     need(service, load)
     if _meets_its_objective(service, objective, analyses):
         return
+
+    # Check the queue wait if it can be computed, and otherwise the utilisation of a declared rate per replica.
     count = max_replicas.value
     if station.knows_waits:
         count = need(service, analyses.capacity.instances_at_peak(service))
@@ -217,7 +221,7 @@ def _meets_its_objective(service: Service, p99: float | None, analyses: Analyses
     Without a p99 SLO, it must meet all SLOs for quantiles above the median.
     """
     if service.spec.latency is None:
-        return False  # `measured` covers a long period, in which the peak may be under 1% of the requests
+        return False  # a measured latency is no proof: the peak may be under 1% of the requests that it covers
     latency = analyses.latencies.quantiles(service)
     if p99 is not None:
         return latency.most(0.99) <= p99
@@ -431,7 +435,9 @@ def _advise_capacity(component: Component, parts: list[_LoadOfKind], target: flo
 
 def _advise_cache_or_shards(component: Component, largest: _LoadOfKind, busy: float, target: float) -> Remedy:
     """Return the advice to add enough shards or caching to bring a datastore's utilisation to `target`, or ""."""
-    allowed_load = target * (largest.capacity or 0.0) - (busy - largest.busy) * (largest.capacity or 0.0)
+    current_capacity = largest.capacity or 0.0
+    utilisation_by_other_kinds = busy - largest.busy
+    allowed_load = target * current_capacity - utilisation_by_other_kinds * current_capacity
     if not isinstance(component, Datastore) or allowed_load <= 0 or component.spec.replica_of is not None:
         return ""
     if largest.load_field == "load.writes":
@@ -440,7 +446,7 @@ def _advise_cache_or_shards(component: Component, largest: _LoadOfKind, busy: fl
         if not needed_shards:
             return ""
         needed_shards = possible_shard_count(component, needed_shards)
-        capacity = round_up((largest.capacity or 0.0) * needed_shards / shards, "/s").text
+        capacity = round_up(current_capacity * needed_shards / shards, "/s").text
         return (
             "split the data by key into "
             + edit("shards", needed_shards)
@@ -459,9 +465,10 @@ def _advise_cache_or_shards(component: Component, largest: _LoadOfKind, busy: fl
     return advice + " (" + quoted_edit(f"{largest.load_field}: {at_most(allowed_load, '/s').text}") + ")"
 
 
-def _clears_of_parts(component: Component, largest: _LoadOfKind, busy: float) -> Iterator[Clear]:
+def _clears_of_parts(component: Component, largest: _LoadOfKind, total_utilisation: float) -> Iterator[Clear]:
     """Yield the capacity and the load that would each fix the finding, for the largest kind of load."""
-    allowed_share = BUSY - (busy - largest.busy)
+    utilisation_by_other_kinds = total_utilisation - largest.busy
+    allowed_share = BUSY - utilisation_by_other_kinds
     if allowed_share <= 0:
         return
     capacity = at_least(largest.load / allowed_share, "/s")

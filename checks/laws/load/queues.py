@@ -303,7 +303,8 @@ def _limits_by_default(topic: Topic, analyses: Analyses) -> bool:
     if technology is None:
         return False
     bounds = (default for default in technology.defaults if default.of == "topic" and default.field in BOUNDS)
-    return analyses.knowledge.passes_on(technology.slug) or any(default.value is not None for default in bounds)
+    stores_nothing = analyses.knowledge.passes_on(technology.slug)
+    return stores_nothing or any(default.value is not None for default in bounds)
 
 
 @check(
@@ -384,8 +385,9 @@ def consumers_slower_than_producers(consume: Consume, analyses: Analyses) -> Ite
     try:
         rate_finding = _slow_consumers_finding(consume, analyses) or _slow_service_finding(consume, analyses)
     except AbsentOperand:
-        raise
+        raise  # a kind of `NotApplicable` that means a bug in this check, so it must not be swallowed below
     except (NotApplicable, Unknown):
+        # A measured lag is worth reporting even if the rates can't be compared.
         if lag_finding is None:
             raise
         rate_finding = None
@@ -432,6 +434,7 @@ def _slow_consumers_finding(consume: Consume, analyses: Analyses) -> Finding | N
     if isinstance(count, Known):
         active = count.value
     elif parallel_limit:
+        # Assume the best case: as many consumers as can work in parallel.
         active = parallel_limit.consumers
     else:
         raise Unknown("instances")
@@ -441,6 +444,7 @@ def _slow_consumers_finding(consume: Consume, analyses: Analyses) -> Finding | N
         return finding
     if isinstance(count, Known) and (uneven := _uneven_consumers_finding(consume, active, pace, analyses)):
         return uneven
+    # The values above may be only bounds, so passing requires the exact ones.
     need(consume, count, analyses.load.of_topic(topic), least_rate_in_group(consume))
     return None
 
@@ -448,7 +452,8 @@ def _slow_consumers_finding(consume: Consume, analyses: Analyses) -> Finding | N
 def _slow_group_finding(consume: Consume, active: int, pace: Pace, analyses: Analyses) -> Finding | None:
     """Return a finding if the consumer group falls behind, or None.
 
-    The manifest can imply several processing rates (`pace.readings`). The finding uses the highest that is too low.
+    A batch may be processed in parallel or, at the slower rate of `pace` itself, sequentially. `pace.readings` has each
+    possible rate, and the finding uses the highest that is too low.
     """
     for reading in pace.readings:
         try:
@@ -459,6 +464,7 @@ def _slow_group_finding(consume: Consume, active: int, pace: Pace, analyses: Ana
             continue  # the slower reading may fall behind whatever the missing field is
         if finding is None:
             continue
+
         finding = with_shortfalls(replace(finding, assumes=reading.assumes), [reading.shortfall])
         if reading.shortfall is not None and reading.shortfall.gap is CONSUMERS_THROTTLED:
             peak = analyses.load.at_least(given(consume.topic))
@@ -499,7 +505,9 @@ def _finding_at_peak(
     # Consumers can drain a job's messages after it ends, which `peak_for_consumer` accounts for.
     has_mean = isinstance(load.mean_of_topic(topic), Known)
     if not has_mean and exceeds(peak_for_consumer(topic, load, None), capacity):
-        return _peak_backlog_finding(consume, load, peak, active, per_consumer, lag, peak)
+        return _peak_backlog_finding(consume, load, peak, active, per_consumer, lag, needed_rate=peak)
+
+    # Find the processing rates that keep the backlog within the allowed lag and the maximum length.
     length = length_of(topic)
     rate_for_lag = 0.0 if lag is None else rate_within_lag(topic, load, lag)
     rate_for_length = 0.0 if length is None else rate_within_length(topic, load, length)
@@ -507,7 +515,7 @@ def _finding_at_peak(
         return _peak_backlog_finding(consume, load, peak, active, per_consumer, lag, max(rate_for_lag, rate_for_length))
     backlog = believe(Backlog(topic.label, length or 0.0, rate_for_length, capacity))
     if backlog.shortfall is not None:
-        finding = _peak_backlog_finding(consume, load, peak, active, per_consumer, None, backlog.value)
+        finding = _peak_backlog_finding(consume, load, peak, active, per_consumer, lag=None, needed_rate=backlog.value)
         return with_shortfalls(finding, [backlog.shortfall])
     if lag is None:
         raise Unknown("max_lag")
@@ -547,7 +555,9 @@ def _uneven_consumers_finding(consume: Consume, active: int, pace: Pace, analyse
 def _slow_service_finding(consume: Consume, analyses: Analyses) -> Finding | None:
     """Return a warning if the consumers are fast enough, but their service has too few replicas. Otherwise None."""
     service = consume.consumer
-    usage = replica_usage(service, analyses.load) if consume is service.consumes[0] else None
+    if consume is not service.consumes[0]:
+        return None  # report each service once
+    usage = replica_usage(service, analyses.load)
     if usage is None:
         return None
     needed = usage.demand
@@ -651,7 +661,9 @@ def _idle_consumers_note(consume: Consume, needed: float) -> str:
     consumer_count = consumers(consume)
     running = consumer_count.value if isinstance(consumer_count, Known) else 0
     limit_description = None if limit.field == "partitions" else limit.words
-    shortfall = believe(MoreConsumers(needed, running, limit.consumers, limit_description)).shortfall
+    scale_out = MoreConsumers(needed, running, limit.consumers, limit_description)
+    effective_scale_out = believe(scale_out)
+    shortfall = effective_scale_out.shortfall
     return "" if shortfall is None else f". {upper_first(shortfall.reason)}"
 
 
@@ -660,21 +672,26 @@ def _slow_consumers_remedy(consume: Consume, active: int, per_consumer: float, a
     topic = given(consume.topic)
     peak = analyses.load.at_least(topic)
     mean = analyses.load.mean_of_topic_at_least(topic)
-    allowed = allowed_lag(consume, analyses.objectives)
+    max_lag = allowed_lag(consume, analyses.objectives)
     if not isinstance(analyses.load.mean_of_topic(topic), Known) and not exceeds(mean, active * per_consumer):
+        # Only the peak is known to be too high, so the consumers may still keep up on average.
         may_wait = (
             "If peaks are short and messages can wait, "
             "declare the average rate (`mean`) and the acceptable delay (`max_lag`)"
         )
-        return either(_advise_consumers(consume, peak / per_consumer, analyses), may_wait if allowed is None else "")
-    covered = (
-        min(peak, USUAL_PEAK * mean) if allowed is None else rate_within_lag(topic, analyses.load, allowed.seconds)
-    )
-    rate = max(mean, covered)
-    faster = round_up(rate * busiest_share(consume, active) / NEAR, "/s")
-    is_within_reach = 1 <= faster.value <= MOST_SPEEDUP * per_consumer
-    is_possible = is_within_reach and len(sharing(consume)) == 1 and not _fills_a_bulkhead(consume, faster.value)
-    speed_up = _advise_faster_consumer(consume, faster) if is_possible else ""
+        return either(_advise_consumers(consume, peak / per_consumer, analyses), may_wait if max_lag is None else "")
+
+    # Size for the part of the peak that the queue can't absorb, and at least for the mean.
+    if max_lag is None:
+        peak_to_cover = min(peak, USUAL_PEAK * mean)
+    else:
+        peak_to_cover = rate_within_lag(topic, analyses.load, max_lag.seconds)
+    rate = max(mean, peak_to_cover)
+
+    needed_each = round_up(rate * busiest_share(consume, active) / NEAR, "/s")
+    is_within_reach = 1 <= needed_each.value <= MOST_SPEEDUP * per_consumer
+    can_speed_up = is_within_reach and len(sharing(consume)) == 1 and not _fills_a_bulkhead(consume, needed_each.value)
+    speed_up = _advise_faster_consumer(consume, needed_each) if can_speed_up else ""
     return either(_advise_consumers(consume, rate / per_consumer, analyses), speed_up)
 
 
@@ -683,10 +700,12 @@ def _advise_faster_consumer(consume: Consume, rate: Threshold) -> Remedy:
     work = work_at_once(consume)
     if work is None or not exceeds(rate.value, work.concurrency / work.time):
         return "Raise each consumer's throughput to " + edit("per_instance", rate.text) + " (`per_instance`)"
+
+    # Concurrency caps the rate, so each message must take less time. Advise that only if `processing.mean` decides it.
     if consume.spec.per_instance is not None or may_batch(consume) or not stated(consume.spec, "processing.mean"):
         return ""
     if work.in_calls:
-        return ""
+        return ""  # the time is spent in calls to other components
     time = round_down(work.concurrency / rate.value, "s")
     return "Speed up each consumer, then lower `processing.mean` to " + edit("processing.mean", time.text)
 
@@ -707,11 +726,14 @@ def _advise_consumers(consume: Consume, busy: float, analyses: Analyses) -> Reme
     advised = int(at_least(busy / NEAR).value)  # consumers that are always busy never work off a backlog
     advised = max(advised, math.ceil(consumers_for(consume, busy)))
     with_spare_zone = _with_spare_zone(consume, busy) if len(sharing(consume)) == 1 else 0
+
+    # Partitions or message ordering may limit how many consumers can work in parallel.
     limit = parallelism(consume)
     if with_spare_zone > advised and (limit is None or with_spare_zone <= limit.consumers):
         return add_consumers(consume, with_spare_zone, analyses) + ", enough to keep up even with one zone down"
     advised = max(advised, with_spare_zone)
     if limit is not None and exceeds(limit.consumers, busy):
+        # The limit leaves enough consumers for the load, if with less headroom.
         return add_consumers(consume, min(advised, limit.consumers), analyses)
     if limit is None or limit.field == "partitions":
         return add_consumers(consume, advised, analyses)
@@ -721,10 +743,13 @@ def _advise_consumers(consume: Consume, busy: float, analyses: Analyses) -> Reme
     return manual_step(f"Spread the messages over {advised} or more keys or queues, with a consumer for each")
 
 
-def _with_spare_zone(consume: Consume, busy: float) -> int:
-    """Return the consumer count needed to keep up with the largest zone down, or 0 if there is only one zone."""
-    too_few = max(busy, math.ceil(consumers_for(consume, busy)) - 1)
-    return count_that_leaves(consume.consumer, too_few) or 0
+def _with_spare_zone(consume: Consume, saturated_consumers: float) -> int:
+    """Return the consumer count needed to keep up with the largest zone down, or 0 if there is only one zone.
+
+    `saturated_consumers` is the load, as the number of consumers that it would keep fully busy.
+    """
+    largest_insufficient_count = max(saturated_consumers, math.ceil(consumers_for(consume, saturated_consumers)) - 1)
+    return count_that_leaves(consume.consumer, largest_insufficient_count) or 0
 
 
 def _consumer_clears(

@@ -131,12 +131,12 @@ def _throughput_drop_in_load_test(service: Service, analyses: Analyses) -> Findi
     running = first_known(analyses.capacity.instances_at_peak(service), fewest(service))
     if not isinstance(max_replicas, Known) or stated(service.spec, "capacity.usl") is not None:
         return None
-    if (fall := measured_fall(service, in_cell(service, max_replicas.value))) is None:
+    if (drop := measured_fall(service, in_cell(service, max_replicas.value))) is None:
         return None
-    (best_size, best_rate), (size, rate) = fall
-    count = running.value if isinstance(running, Known) else 0
-    is_past_peak = measured_fall(service, in_cell(service, count)) is not None
-    instances = in_cell(service, count if is_past_peak else max_replicas.value)
+    (best_size, best_rate), (larger_size, lower_rate) = drop
+    running_count = running.value if isinstance(running, Known) else 0
+    is_past_peak = measured_fall(service, in_cell(service, running_count)) is not None
+    instances = in_cell(service, running_count if is_past_peak else max_replicas.value)
     return Finding(
         at=service,
         field=_max_replicas_field(service),
@@ -145,8 +145,8 @@ def _throughput_drop_in_load_test(service: Service, analyses: Analyses) -> Findi
         message=(
             f"'{service.label}' {'runs' if is_past_peak else 'can scale to'} "
             f"{show(instances, 'replicas')}{' per cell' if has_cells(service) else ''}, but in load tests its "
-            f"throughput fell from {show(best_rate, '/s')} with {show(best_size, 'replicas')} to {show(rate, '/s')} "
-            f"with {show(size)}"
+            f"throughput fell from {show(best_rate, '/s')} with {show(best_size, 'replicas')} to "
+            f"{show(lower_rate, '/s')} with {show(larger_size)}"
         ),
         exposure=instances / best_size,
         evidence=(Evidence("replicas", instances), Evidence("replicas at the peak of capacity", best_size)),
@@ -182,10 +182,11 @@ def _past_peak_findings(service: Service, analyses: Analyses) -> Iterator[Findin
     instances = in_cell(service, count if is_past_peak and count is not None else max_replicas)
     field = _max_replicas_field(service)
     share_of_best = model.law.capacity(instances) / model.law.capacity(best_count)
+    peak_is_extrapolated = not model.bends_in_sight
     yield Finding(
         at=service,
         field=field,
-        severity=ERROR if is_past_peak and model.bends_in_sight else WARNING,
+        severity=ERROR if is_past_peak and not peak_is_extrapolated else WARNING,
         summary=f"'{service.label}' slows down beyond {show(best_count, 'replicas')}",
         message=(
             f"'{service.label}' {'runs' if is_past_peak else 'can scale to'} "
@@ -264,16 +265,20 @@ def diminishing_returns(service: Service, analyses: Analyses, options: Gain) -> 
     at_peak = analyses.capacity.instances_at_peak(service)
     count = need(service, first_known(at_peak, fewest(service)))
     instances = in_cell(service, count)
-    added = _gain_of_last_replica(law, instances)
-    if added is None or added >= options.least or instances > (law.peak_instances or instances):
+    last_gain = _gain_of_last_replica(law, instances)
+    # Past the peak, replicas lower the throughput, which `past_scalability_peak` reports.
+    if last_gain is None or last_gain >= options.least or instances > (law.peak_instances or instances):
         need(service, at_peak)
         return
+
+    # Inefficient replicas are only a waste if the load does not need them.
     replica_rate = rate_of_one(service) if model.fitted is None else Known(model.fitted.rate_of_one)
     load, rate = need(service, analyses.load.requests(service), replica_rate)
     needed = needed_with_a_lost_zone(service, law, load * analyses.surges.at(service) / rate) if rate else None
     if needed is None or count <= needed:
         need(service, at_peak)
         return
+
     useful = _largest_useful_count(law, options.least, instances)
     is_fixed = isinstance(stated(service.spec, "replicas"), int) and not has_cells(service)
     yield Finding(
@@ -282,13 +287,14 @@ def diminishing_returns(service: Service, analyses: Analyses, options: Gain) -> 
         summary=f"{show(instances)} '{service.label}' replicas do the work of {show(law.capacity(instances))}",
         message=(
             f"'{service.label}' runs {show(instances, 'replicas')}, but the last one adds only "
-            f"{show(added, 'fraction')} of a replica's throughput. Peak load needs just {show(needed, 'replicas')}, "
+            f"{show(last_gain, 'fraction')} of a replica's throughput. "
+            f"Peak load needs just {show(needed, 'replicas')}, "
             f"even with one {'zone' if len(zones(service)) > 1 else 'replica'} down"
         ),
-        exposure=options.least / added if added > 0 else None,
+        exposure=options.least / last_gain if last_gain > 0 else None,
         evidence=(
             Evidence("replicas", instances),
-            Evidence("added by the last", added, "fraction"),
+            Evidence("added by the last", last_gain, "fraction"),
             Evidence("capacity of the replicas", law.capacity(instances), "x"),
             Evidence("least that it should add", options.least, "fraction"),
             Evidence("replicas that the peak needs", needed),
@@ -392,6 +398,7 @@ def usl_capacity_below_peak(service: Service, analyses: Analyses) -> Iterator[Fi
     cells = stated(service.spec, "cells.count") if has_cells(service) else None
     count, capacity = best_size(service, model, rate, max(1, max_replicas))
     if not exceeds(offered, capacity):
+        # `offered` may be only a lower bound, so passing requires the exact load.
         need(service, load)
         return
     at_least_text = "" if isinstance(load, Known) else "at least "

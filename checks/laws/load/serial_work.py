@@ -117,11 +117,14 @@ def serial_fraction_caps_throughput(service: Service, analyses: Analyses) -> Ite
     when = "on average" if analyses.load.only_consumes(service) else "at peak"
     replica_rate = rate_of_one(service)
     serial = need(service, "capacity.serial_fraction")
+
+    # Without a replica count, only Amdahl's ceiling for any number of replicas can be checked.
     if serial and isinstance(replica_rate, Known) and replica_rate.value and isinstance(greatest(service), Unknown):
         ceiling = replica_rate.value / serial / share_of_cell(service)
         if exceeds(offered, ceiling):
             yield _over_ceiling_finding(service, offered, when, ceiling)
             return
+
     serial, rate, max_replicas = need(service, "capacity.serial_fraction", rate_of_one(service), greatest(service))
     max_speedup = greatest_speedup(serial)
     if not rate or max_speedup is None:
@@ -133,28 +136,32 @@ def serial_fraction_caps_throughput(service: Service, analyses: Analyses) -> Ite
     is_near = exceeds(offered, NEAR * ceiling)
     is_over = exceeds(offered, capacity)
     if not is_over and not is_near:
+        # `offered` may be only a lower bound, so passing requires the exact load.
         need(service, load)
         return
     if not is_near and exceeds(offered, rate * count / cell_share):
         raise NotApplicable  # more replicas would be enough, which LAW130 reports
+
+    if is_over:
+        comparison = (
+            f"but can serve only {show(capacity, '/s')} with {show(max_replicas, 'replicas')}. Because "
+            f"{show(serial, 'fraction')} of the work is serial, no number of replicas can serve more than "
+            f"{show(ceiling, '/s')}"
+        )
+    else:
+        comparison = (
+            f"more than 80% of its {show(ceiling, '/s')} ceiling. More replicas can't raise that ceiling, "
+            f"because {show(serial, 'fraction')} of the work is serial. With {show(max_replicas, 'replicas')} "
+            f"it can serve {show(capacity, '/s')}"
+        )
+    at_least_text = "" if isinstance(load, Known) else "at least "
+    can_compute_fixes = isinstance(load, Known) and cell_share == 1
     yield Finding(
         at=service,
         field="capacity.serial_fraction",
         severity=ERROR if is_over else WARNING,
         summary=f"{show(serial, 'fraction')} serial work limits '{service.label}' to {show(ceiling, '/s')}",
-        message=(
-            f"'{service.label}' has a load of {'' if isinstance(load, Known) else 'at least '}{show(offered, '/s')} "
-            f"{when}, "
-            + (
-                f"but can serve only {show(capacity, '/s')} with {show(max_replicas, 'replicas')}. Because "
-                f"{show(serial, 'fraction')} of the work is serial, no number of replicas can serve more than "
-                f"{show(ceiling, '/s')}"
-                if is_over
-                else f"more than 80% of its {show(ceiling, '/s')} ceiling. More replicas can't raise that ceiling, "
-                f"because {show(serial, 'fraction')} of the work is serial. With {show(max_replicas, 'replicas')} "
-                f"it can serve {show(capacity, '/s')}"
-            )
-        ),
+        message=f"'{service.label}' has a load of {at_least_text}{show(offered, '/s')} {when}, {comparison}",
         exposure=offered / capacity if is_over else offered / (NEAR * ceiling),
         evidence=(
             Evidence("peak load", offered, "/s"),
@@ -165,11 +172,9 @@ def serial_fraction_caps_throughput(service: Service, analyses: Analyses) -> Ite
             Evidence("capacity", capacity, "/s"),
         ),
         formula="capacity per cell = rate per replica / (F + (1 - F) / N), always below rate per replica / F",
-        clears=tuple(_serial_work_clears(service, serial, rate, count, offered))
-        if isinstance(load, Known) and cell_share == 1
-        else (),
+        clears=tuple(_serial_work_clears(service, serial, rate, count, offered)) if can_compute_fixes else (),
         remedy=either("Reduce the serial work (`capacity.serial_fraction`)", "Split the service into `cells`"),
-        harm=overload_harm(offered / capacity) if is_over else 2,
+        harm=overload_harm(offered / capacity) if is_over else 2,  # 2 ranks as a slowdown
     )
 
 
@@ -269,6 +274,7 @@ def single_writer_below_demand(store: Datastore, analyses: Analyses) -> Iterator
     capacity = need(store, "capacity.writes")
     writes = load.value if isinstance(load, Known) else analyses.load.access_at_least(store, "writes")
     if not exceeds(writes, capacity):
+        # `writes` may be only a lower bound, so passing requires the exact load.
         need(store, load)
         return
     if is_single_writer is None:
@@ -424,5 +430,6 @@ def _lock_rate_from_holders(lock: Lock, analyses: Analyses) -> Known[float] | No
                 call_rate = analyses.load.of_call_at_least(call)
                 if isinstance(call_rate, Known):
                     write_rates.append(requests_making(call, call_rate.value))
+        # It is unknown which of a holder's writes takes the lock, so count only the least frequent.
         rate += min(write_rates, default=0.0)
     return Known(rate, "derived") if rate * spec.hold >= 1 else None

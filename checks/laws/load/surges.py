@@ -140,31 +140,30 @@ def queueing_delay_over_slo(service: Service, analyses: Analyses) -> Iterator[Fi
     if not slos or analyses.load.only_consumes(service):
         raise NotApplicable
     measured = analyses.latencies.quantiles(service)
-    limits = [limit for limit in slos if measured.most(limit.q) > limit.seconds]
-    if not limits:
+    slos_at_risk = [limit for limit in slos if measured.most(limit.q) > limit.seconds]
+    if not slos_at_risk:
         return
-    load, servers_each, service_time, count = need(
+    load, servers_each, service_time, replicas = need(
         service,
         analyses.load.requests(service),
         servers(service),
         "capacity.service_time",
         analyses.capacity.most_at_peak(service),
     )
-    if (
-        not count
-        or not service_time
-        or load * service_time >= count * servers_each
-        or load >= count * need(service, rate_of_one(service))
-    ):
-        raise NotApplicable  # utilisation reports the cause
-    if count * servers_each > MOST_SERVERS:
+    if not replicas or not service_time:
+        raise NotApplicable
+    all_workers_are_busy = load * service_time >= replicas * servers_each
+    if all_workers_are_busy or load >= replicas * need(service, rate_of_one(service)):
+        raise NotApplicable  # the utilisation check reports a saturated service
+    if replicas * servers_each > MOST_SERVERS:
         raise NotApplicable  # too many for the queueing formula
-    for limit in limits:
+    for limit in slos_at_risk:
         is_own = limit in analyses.objectives.latency_at(service)
-        finding = _queue_wait_finding(service, limit, load, servers_each, service_time, count, is_own=is_own)
+        finding = _queue_wait_finding(service, limit, load, servers_each, service_time, replicas, is_own=is_own)
         if finding is not None and exceeds(longest_in_queue(service) + service_time, limit.seconds):
             yield finding
             return
+    # The replica count above is an upper bound, so passing requires the exact one.
     need(service, analyses.capacity.instances_at_peak(service))
 
 
@@ -193,9 +192,11 @@ def _queue_wait_finding(
         # LAW130 already checks the per-replica wait against the service's own p99 SLO.
         return (is_own and limit.q == NAMES["p99"]) or not exceeds(replica_wait_with(replicas), slack)
 
+    # One queue for all replicas is the best case, so a wait that is too long even then is certain.
     is_certain = exceeds(shared_wait, slack)
     if slack <= 0 or (not is_certain and fits_in_own_queues(count)):
         return None
+
     replica_wait = replica_wait_with(count)
     wait = shared_wait if is_certain else replica_wait
     queueing = "even if all replicas share one queue" if is_certain else "with one queue per replica"
@@ -336,17 +337,19 @@ def surge_not_survivable(component: Component, analyses: Analyses) -> Iterator[F
     if factor <= 1:
         raise NotApplicable
     yield from _surged_pool_findings(component, factor, analyses)
-    field, (busy, evidence, missing) = max(_usage_by_limit(component, analyses), key=_utilisation_of_limit)
-    if exceeds(busy, 1.0):
+
+    field, tightest_usage = max(_usage_by_limit(component, analyses), key=_utilisation_of_limit)
+    utilisation, evidence, missing = tightest_usage
+    if exceeds(utilisation, 1.0):
         raise NotApplicable  # overloaded even without a surge, which LAW130 reports
-    if not exceeds(busy * factor, 1.0):
+    if not exceeds(utilisation * factor, 1.0):
         if missing:
             raise Unknown(*missing)
         return
     rejects_excess = isinstance(component, External) or refuses_excess(component)
 
     rejection_note = (
-        f", so it rejects {show(1 - 1 / (busy * factor), 'fraction')} of requests" if rejects_excess else ""
+        f", so it rejects {show(1 - 1 / (utilisation * factor), 'fraction')} of requests" if rejects_excess else ""
     )
     clears = tuple(_surge_replica_clears(component, factor, analyses))
     yield Finding(
@@ -355,25 +358,27 @@ def surge_not_survivable(component: Component, analyses: Analyses) -> Iterator[F
         severity=WARNING if rejects_excess or is_estimated(component) else ERROR,
         summary=f"a surge of {show(factor, 'x')} overloads '{component.label}'",
         message=(
-            f"A surge of {show(factor, 'x')} takes '{component.label}' to {show(busy * factor, 'fraction')} of its "
-            f"maximum capacity{rejection_note}. Normal peak load uses {show(busy, 'fraction')}"
+            f"A surge of {show(factor, 'x')} takes '{component.label}' to {show(utilisation * factor, 'fraction')} "
+            f"of its maximum capacity{rejection_note}. Normal peak load uses {show(utilisation, 'fraction')}"
         ),
-        exposure=busy * factor,
+        exposure=utilisation * factor,
         evidence=(
             *evidence,
             Evidence("surge", factor, "x"),
-            Evidence("utilisation in the surge", busy * factor, "fraction"),
+            Evidence("utilisation in the surge", utilisation * factor, "fraction"),
         ),
         formula="utilisation in the surge = peak load x surge / capacity at maximum scale",
         clears=clears,
-        remedy=_surge_remedy(component, field, busy * factor / NEAR, factor, analyses),
+        remedy=_surge_remedy(component, field, utilisation * factor / NEAR, factor, analyses),
     )
 
 
 def _burst_findings(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if the busiest second is far more than the component can serve, and nothing limits it."""
     factor = analyses.surges.burst_at(component)
-    if factor <= analyses.surges.at(component) or (not isinstance(component, External) and refuses_excess(component)):
+    if factor <= analyses.surges.at(component):
+        return  # the surge is at least as high, and is checked separately
+    if not isinstance(component, External) and refuses_excess(component):
         return
     try:
         field, (busy, evidence, _) = max(_usage_by_limit(component, analyses), key=_utilisation_of_limit)
@@ -567,12 +572,11 @@ def _surge_replica_clears(component: Component, factor: float, analyses: Analyse
     size = scale(component)
     rate = estimated_rate(component)
     load = analyses.load.requests(component)
-    is_known = isinstance(size, Known) and isinstance(rate, Known) and isinstance(load, Known)
-    if not isinstance(component, Service) or not is_known or "replicas" not in replica_count_field(component):
+    if not (isinstance(size, Known) and isinstance(rate, Known) and isinstance(load, Known)):
+        return
+    if not isinstance(component, Service) or "replicas" not in replica_count_field(component):
         return
     if scales_below_linear(component):
         return  # more replicas may never be enough
-    assert isinstance(rate, Known)
-    assert isinstance(load, Known)
     needed = at_least(load.value * factor / rate.value)
     yield Clear(replica_count_field(component), needed.value, needed.text, WARNING)

@@ -41,6 +41,7 @@ from archlint.system.naming import name_targets
 
 
 def _fans_out(call: Call) -> bool:
+    """Return whether a service makes this call several times per request, and waits for more than one response."""
     return call.spec.per_request > 1 and isinstance(call.caller, Service) and call.follows_request and leaves(call) > 1
 
 
@@ -124,27 +125,35 @@ def fan_out_tail(call: Call, analyses: Analyses) -> Iterator[Finding]:
         if ends_early:
             continue
         # The slowest of many calls decides, so each must be fast at a higher quantile: about p99.9 for p99 of 10 calls.
-        leaf = leaf_quantile(call_quantile, part.count)
+        per_call_quantile = leaf_quantile(call_quantile, part.count)
         slowest = part.least(limit.q)
         if exceeds(slowest, time_left):
-            yield _slowest_answer_finding(call, limit, part, leaf, slowest, time_left)
+            yield _slowest_answer_finding(call, limit, part, per_call_quantile, slowest, time_left)
             return
+
+        # Without known percentiles, use the latency that the target's SLO or SLA allows.
         part_at_slo = replace(part, latency=analyses.latencies.as_promised.seen_by_caller(call))
         if not latency.points and exceeds(slowest := part_at_slo.least(limit.q), limit.seconds):
-            finding = _slowest_answer_finding(call, limit, part_at_slo, leaf, slowest, time_left)
-            message = (
-                f"{finding.message}. This is based on the `slo` or `sla` of {name_targets(call)}, which doesn't set "
-                "`latency`"
-            )
-            yield replace(
-                finding, severity=WARNING, message=message, clears=looser_objective_clears(limit, slowest, WARNING)
-            )
+            finding = _slowest_answer_finding(call, limit, part_at_slo, per_call_quantile, slowest, time_left)
+            yield _as_warning_from_slo(finding, call, limit, slowest)
             return
-        if part.rounds * latency.most(leaf) > time_left:
-            is_beyond_stated = leaf > max(NAMES.values())
-            missing.append("partial_results" if is_beyond_stated else f"{section_of(call.target)}.*.{field_of(leaf)}")
+
+        # If a miss is still possible, ask for the deciding percentile, unless no field holds one that high.
+        if part.rounds * latency.most(per_call_quantile) > time_left:
+            is_beyond_stated = per_call_quantile > max(NAMES.values())
+            missing.append(
+                "partial_results" if is_beyond_stated else f"{section_of(call.target)}.*.{field_of(per_call_quantile)}"
+            )
     if missing:
         raise Unknown(*missing)
+
+
+def _as_warning_from_slo(finding: Finding, call: Call, limit: LatencyLimit, slowest: float) -> Finding:
+    """Lower the finding to a warning that says that it rests on the target's SLO or SLA."""
+    message = (
+        f"{finding.message}. This is based on the `slo` or `sla` of {name_targets(call)}, which doesn't set `latency`"
+    )
+    return replace(finding, severity=WARNING, message=message, clears=looser_objective_clears(limit, slowest, WARNING))
 
 
 def _broken_upstream_limits(call: Call, analyses: Analyses) -> Iterator[LatencyLimit]:
@@ -165,8 +174,12 @@ def _time_in_sequence(part: LatencyTerm, q: float, *, ends_early: bool) -> float
 
     The quantile does not count if the caller gives up on late responses (`ends_early`).
     """
-    mean = part.rounds * (part.latency.mean or part.latency.least(0.5))
-    return mean if ends_early else max(mean, LatencyTerm(part.latency, 1.0, part.count, part.parallel).least(q))
+    typical_latency = part.latency.mean or part.latency.least(0.5)
+    typical_total = part.rounds * typical_latency
+    if ends_early:
+        return typical_total
+    in_every_request = LatencyTerm(part.latency, share=1.0, count=part.count, parallel=part.parallel)
+    return max(typical_total, in_every_request.least(q))
 
 
 def _summarise(call: Call, part: LatencyTerm, seconds: float, allowed: float) -> str:

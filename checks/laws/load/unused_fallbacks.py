@@ -34,7 +34,7 @@ def removal_of(component: Component, calls: Set[Call]) -> Fix:
         return name + implied_edit("topics", "", component.broker)
     if not isinstance(component, Topic) and len(getattr(component.system, section)) == 1:
         return name + implied_edit(section, "", component, from_top=True)
-    return name + implied_edit("", "", component)
+    return name + implied_edit("", "", component)  # no field and no value: remove the component itself
 
 
 def _has_other_use(component: Component, calls: Set[Call]) -> bool:
@@ -42,7 +42,8 @@ def _has_other_use(component: Component, calls: Set[Call]) -> bool:
     system = component.system
     if component.entered_by or component.name in _named_without_edge(system):
         return True
-    if not _fallback_users(system).get(component, set()) <= calls:
+    fallback_users = _fallback_users(system).get(component, set())
+    if not fallback_users.issubset(calls):
         return True
     edges = (edge for edge in component.incoming if edge.source.host is not component)
     return any(edge.item not in calls or component in edge.targets for edge in edges)

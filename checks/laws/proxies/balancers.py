@@ -74,8 +74,12 @@ def _retried_targets(network: Component) -> dict[tuple[Balancer, Component], lis
     """
     traffic: dict[tuple[Balancer, Component], list[Flow | Call]] = dict(_balanced_services(network).items())
     balancer = as_balancer(network)
-    if balancer is None or (stated(network.spec, "retries") is None and assumed_of(network, "retries.on")):
+    if balancer is None:
         return traffic
+    has_only_default_retries = stated(network.spec, "retries") is None and assumed_of(network, "retries.on")
+    if has_only_default_retries:
+        return traffic
+
     for route, target in _traffic_through(network):
         last_balancer = balancer_of(route)
         if target is None:
@@ -93,9 +97,13 @@ def _original_requests(route: Flow | Call) -> list[Flow | Call]:
 
     A route that sets its `access` or `retries` is returned itself.
     """
-    if isinstance(route, Flow) or not passes_on(route) or route.access is not None or route.spec.retries is not None:
+    if isinstance(route, Flow) or not passes_on(route):
         return [route]
-    return [flow for flow in route.caller.entered_by if request_makes(route, flow) is not False] or [route]
+    if route.access is not None or route.spec.retries is not None:
+        return [route]
+    # `request_makes` returns None for "maybe", which counts too.
+    forwarded: list[Flow | Call] = [flow for flow in route.caller.entered_by if request_makes(route, flow) is not False]
+    return forwarded or [route]
 
 
 def _is_balancer(component: Component) -> bool:
@@ -179,6 +187,7 @@ def balancer_repeats_writes(network: Component, analyses: Analyses) -> Iterator[
         # If the instance count is unknown, assume a second instance to retry on.
         attempts = balancer.tries(max_instances.value if isinstance(max_instances, Known) else 2)
         if failures and attempts > 1:
+            # Writes that declare their idempotency come first, because their findings are the more severe.
             for write in sorted(dict.fromkeys(writes), key=lambda call: not call.spec.idempotency):
                 yield _repeated_write_finding(balancer, service, write, attempts, failures)
 
@@ -194,7 +203,11 @@ def _unsafe_writes(service: Component, route: Flow | Call, repeats_all: bool) ->
     if isinstance(route, Call) and passes_on(route) and route.spec.retries is not None:
         return []  # PRM070 checks the retries of a call
     if isinstance(route, Call) and (route.access is not None or not passes_on(route)):
+        # The repeated request is this call itself.
         return [route] if _is_unsafe_to_repeat(route) else []
+
+    # It is a user's request, so look at the writes that the service makes for it.
+    # Unless the balancer repeats every HTTP method (`repeats_all`), only explicitly non-idempotent ones count.
     writes = []
     for call in getattr(service, "calls", ()):
         if call.trigger != "request":
@@ -207,6 +220,7 @@ def _unsafe_writes(service: Component, route: Flow | Call, repeats_all: bool) ->
 
 
 def _is_unsafe_to_repeat(call: Call) -> bool:
+    """Return whether the call is a write with no working protection against duplicates."""
     return call.writes and is_exposed(call)
 
 
@@ -339,9 +353,14 @@ def balancer_ejects_all_instances(network: Component, analyses: Analyses) -> Ite
             rate = analyses.load.of_call_at_least(call)
             if isinstance(wait, Known) and not exceeds(wait.value, balancer.timeout):
                 continue
-            if isinstance(wait, Unknown) or isinstance(rate, Unknown):
-                missing += wait.within("services.*.calls.*").fields if isinstance(wait, Unknown) else ["flows.*.peak"]
+            if isinstance(wait, Unknown):
+                missing += wait.within("services.*.calls.*").fields
                 continue
+            if isinstance(rate, Unknown):
+                missing.append("flows.*.peak")
+                continue
+
+            # The call can outlast the balancer's timeout, so each request that makes it can count against an instance.
             count = need(service, fewest(service))
             requests = rate.value / max(1.0, call.spec.per_request)
             ejected_share = balancer.ejected_share(count, requests, total_rate=analyses.load.at_least(service))

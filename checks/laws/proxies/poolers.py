@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.limits.connections import lasting_pools
+from archlint.analysis.limits.connections import Pool, lasting_pools
 from archlint.analysis.load.connections.callers import calls_at, is_pooler, opened_by
 from archlint.analysis.load.connections.poolers import keeps_sessions, pool_mode, sessions_of_a_node, stated_pool_mode
 from archlint.analysis.load.instances import greatest, serving_nodes
 from archlint.checks.findings.assumed_defaults import default_trait_if
 from archlint.checks.fixes.pool_sizes import lower_pools, smaller_pools
 from archlint.checks.fixes.purposes import WITHIN_CONNECTION_LIMIT
-from archlint.fix import capitalised, manual_step
+from archlint.fix import Remedy, capitalised, manual_step
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -105,10 +105,12 @@ def sessions_exceed_pooler(pooler: Component, analyses: Analyses) -> Iterator[Fi
         if missing := sorted({name for pool in pools for name in pool.missing}):
             raise Unknown(*missing)
         return
+
     is_stated = stated_pool_mode(pooler) is not None
     if not keeps_sessions(pooler):
         raise Unknown("pool_mode" if isinstance(pooler, Network) else "settings.pool_mode")
     sessions = usual if usual > available else deploying
+
     defaults = []
     if not is_stated:
         defaults.append("mode")
@@ -119,16 +121,7 @@ def sessions_exceed_pooler(pooler: Component, analyses: Analyses) -> Iterator[Fi
         assumed.append(f"the pooler's default {' and '.join(defaults)}")
     if isinstance(greatest(pooler), Unknown):
         assumed.append(f"a single '{pooler.label}' node")
-    by_transaction = edit("pool_mode" if isinstance(pooler, Network) else "settings.pool_mode", "transaction")
-    change_mode = (
-        "Set `pool_mode` to " + by_transaction + " if clients don't rely on session state, such as advisory locks"
-    )
-    if shrink_pools := lower_pools(smaller_pools(pools, available, analyses.load)):
-        remedy = either(capitalised(shrink_pools), change_mode)
-    else:
-        remedy = either(
-            change_mode, manual_step(f"Limit the client pools to {show(available, 'connections')} in total")
-        )
+
     yield Finding(
         at=pooler,
         field="pool_mode" if isinstance(pooler, Network) else "settings",
@@ -143,7 +136,7 @@ def sessions_exceed_pooler(pooler: Component, analyses: Analyses) -> Iterator[Fi
         evidence=(Evidence("connections of clients", sessions), Evidence("connections to the store", available)),
         formula="client connections = sum of pool size x processes x replicas",
         clears=(Clear("pool_mode", 0, "transaction", WARNING),) if isinstance(pooler, Network) else (),
-        remedy=remedy,
+        remedy=_session_remedy(pooler, pools, available, analyses),
         related=tuple(
             Related(pool.call, f"keeps {show(pool.usual, 'connections')} open", "pool.size")
             for pool in pools
@@ -152,3 +145,14 @@ def sessions_exceed_pooler(pooler: Component, analyses: Analyses) -> Iterator[Fi
         assumes=", and ".join(assumed),
         traits=default_trait_if(bool(defaults)),
     )
+
+
+def _session_remedy(pooler: Component, pools: list[Pool], available: int, analyses: Analyses) -> Remedy:
+    """Return advice to shrink the client pools to the `available` connections, or to pool by transaction."""
+    by_transaction = edit("pool_mode" if isinstance(pooler, Network) else "settings.pool_mode", "transaction")
+    change_mode = (
+        "Set `pool_mode` to " + by_transaction + " if clients don't rely on session state, such as advisory locks"
+    )
+    if shrink_pools := lower_pools(smaller_pools(pools, available, analyses.load)):
+        return either(capitalised(shrink_pools), change_mode)
+    return either(change_mode, manual_step(f"Limit the client pools to {show(available, 'connections')} in total"))

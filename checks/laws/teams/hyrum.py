@@ -120,7 +120,9 @@ def api_without_version_or_deprecation(service: Service, analyses: Analyses) -> 
         api["deprecation_window"] = NONE
     has_version = api["version"] not in (None, NONE)
     has_notice = api["deprecation_window"] not in (None, NONE)
-    if (has_version and api["deprecation_window"] != NONE) or (has_notice and api["contract_tests"]):
+    if has_version and api["deprecation_window"] != NONE:
+        return  # a version is enough, unless old ones are explicitly dropped without notice
+    if has_notice and api["contract_tests"]:
         return
     if consumers is None:
         raise Unknown("api.consumers")
@@ -139,7 +141,7 @@ def _unversioned_api_finding(service: Service, consumers: int, missing: list[str
         field=field,
         severity=WARNING if "version" in missing else INFO,
         message=(
-            f"The '{service.label}' API has {show(consumers, 'consumers')} but {'declares ' * unstated}no "
+            f"The '{service.label}' API has {show(consumers, 'consumers')} but {'declares ' if unstated else ''}no "
             f"{' or '.join(words[name] for name in missing)}"
         ),
         summary=f"'{service.label}' can break {show(consumers, 'API consumers')}",
@@ -237,6 +239,8 @@ def undocumented_interface(call: Call, analyses: Analyses) -> Iterator[Finding]:
             ),
         )
         return
+
+    # Reading another team's datastore directly counts as undocumented too.
     store = behind_pooler(call.target)
     if not isinstance(store, Datastore | Cache) or not acts_for_a_team(call.caller) or call.writes:
         return
@@ -327,13 +331,11 @@ def consumers_without_contract_tests(service: Service, analyses: Analyses) -> It
         return
     if consumers is None:
         raise Unknown("api.consumers")
+    verb = "declares " if tested is None else ""
     yield Finding(
         at=service,
         field="api.contract_tests",
-        message=(
-            f"The '{service.label}' API has {show(consumers, 'consumers')} but {'declares ' * (tested is None)}no "
-            "contract tests"
-        ),
+        message=(f"The '{service.label}' API has {show(consumers, 'consumers')} but {verb}no contract tests"),
         summary=f"'{service.label}' {'declares' if tested is None else 'has'} no contract tests",
         evidence=(Evidence("consumers", consumers),),
         clears=() if tested is None else (Clear("api.contract_tests", "true", "true", WARNING),),

@@ -50,9 +50,12 @@ def _turning_points(component: Component, analyses: Analyses) -> Iterator[float]
         if not lane.load:
             continue
         max_share = lane.limit / lane.load
+        # The key alone reaches the limit.
         yield max_share
+        # With its part of the other keys, it fills its partition or its consumer.
         yield key_share_at(max_share, partitions)
         yield key_share_at(max_share, 1 / share_of_other_keys(lane, partitions))
+        # Its partition is nearly full at peak, or full in a surge.
         yield key_share_at(max_share * NEAR, partitions)
         yield key_share_at(lane.limit / lane.in_surge(*rise).load, partitions)
 

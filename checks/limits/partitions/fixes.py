@@ -56,11 +56,15 @@ def for_hot_partition(overload: HotPartition, analyses: Analyses) -> Remedy:
     if overload.few_consumers and lane.consume is not None:
         return add_consumers(lane.consume, given(count), analyses) + ", so each partition has its own consumer."
     # Without a partition count, the technology is assumed to place each sub-key separately.
-    busiest = lane.busiest(overload.key, count and int(lane.parts(overload.partitions).value))
+    sharing_units = int(lane.parts(overload.partitions).value) if count else None
+    busiest = lane.busiest(overload.key, sharing_units)
+
     surged = lane if lane.surge else lane.in_surge(*analyses.surges.highest(component))
-    room = NEAR * surged.limit / surged.load
-    more = partial(_advise_more_partitions, component, lane, analyses)
-    hotspot = Hotspot(component, analyses.load, busiest, room, lane.access == "reads", more)
+    max_share = NEAR * surged.limit / surged.load
+    advise_more = partial(_advise_more_partitions, component, lane, analyses)
+    hotspot = Hotspot(
+        component, analyses.load, busiest, room=max_share, of_reads=lane.access == "reads", more_units=advise_more
+    )
     return repair_hot_key(_within_all_limits(hotspot, analyses))
 
 
@@ -106,11 +110,13 @@ def _shards_and_capacity(store: Component, lane: Lane, needed: int) -> Remedy:
 def for_skewed_key(overload: SkewedKey, load: Load) -> Remedy:
     """Return advice to bring the hottest key down to an even share of the load, when no limit is known."""
     component = overload.component
+    # A store that splits ranges by itself spreads over its nodes, even without declared shards.
     nodes = stated(component.spec, "nodes") if splits_by_range(component) and overload.count == 1 else None
     fair_share = 1 / max(2, overload.count, nodes or 0)
-    of_reads = load.access_at_least(component, "reads") > 0 and load.access_at_least(component, "writes") == 0
-    is_copied = of_reads and isinstance(component, Cache)
-    return repair_hot_key(Hotspot(component, load, BusiestUnit("key", overload.key), fair_share, is_copied))
+    is_read_only = load.access_at_least(component, "reads") > 0 and load.access_at_least(component, "writes") == 0
+    is_read_only_cache = is_read_only and isinstance(component, Cache)
+    hotspot = Hotspot(component, load, BusiestUnit("key", overload.key), room=fair_share, of_reads=is_read_only_cache)
+    return repair_hot_key(hotspot)
 
 
 def values_needed(overload: TooFewValues) -> int:
@@ -123,8 +129,10 @@ def for_too_few_values(overload: TooFewValues, load: Load) -> Remedy:
     store = overload.component
     sizes = [data.size for data in largest_values(store, load) if data.size]
     max_bytes = most_under_one_key(store) or 0.0
-    values_for_size = overload.limit * max(sizes) / (NEAR * max_bytes) if sizes and max_bytes > 0 else 0.0
-    return advise_more_values(store, max(overload.demand, values_for_size)) + "."
+    current_values = overload.limit
+    values_for_even_load = overload.demand
+    values_for_size = current_values * max(sizes) / (NEAR * max_bytes) if sizes and max_bytes > 0 else 0.0
+    return advise_more_values(store, max(values_for_even_load, values_for_size)) + "."
 
 
 _NO_THROUGHPUT = "Declare the throughput that one partition can handle. At zero, no number of partitions is enough."
@@ -148,9 +156,11 @@ def _raise_partitions(topic: Component, needed: float, analyses: Analyses) -> Re
         spread = f"Spread the load over several `topics`. It needs {enough} partitions, but each allows {most:.0f}"
         return either(manual_step(spread))
     key = hot_key(topic)
-    room = share_that_fits(topic, analyses)
-    if key is not None and not key.is_least and key.share > MAX_KEY_FILL * room:
-        return repair_hot_key(Hotspot(topic, analyses.load, BusiestUnit("shard", key, partitions_of(topic) or 1), room))
+    max_share_per_partition = share_that_fits(topic, analyses)
+    # A share that is only a lower bound (`is_least`) doesn't identify a hot key.
+    if key is not None and not key.is_least and key.share > MAX_KEY_FILL * max_share_per_partition:
+        hot_partition = BusiestUnit("shard", key, count=partitions_of(topic) or 1)
+        return repair_hot_key(Hotspot(topic, analyses.load, hot_partition, max_share_per_partition))
     return "Raise `partitions` to " + edit("partitions", enough) + "."
 
 
@@ -167,11 +177,13 @@ def for_exceeded_rate(overload: ExceededLimit, analyses: Analyses) -> Remedy:
     breach = overload.breach
     limit = breach.bound.limit
     worst = _worst_breach(overload, analyses)
-    if limit.id in BOUGHT:
+    is_of_throughput_units = limit.id in BOUGHT
+    if is_of_throughput_units:
         return _advise_more_units(worst)
     if limit.measure in OF_ONE_QUEUE:
         return _advise_for_full_queue(breach)
     if breach.measured.field == "partitions":
+        # Solve for the partition count at which each partition has headroom.
         needed = given(breach.measured.relation).at(NEAR * breach.bound.amount) if breach.bound.amount else 0.0
         return _raise_partitions(overload.component, needed, analyses)
     if limit.measure == "key_call_rate":
@@ -190,6 +202,7 @@ def _worst_breach(overload: ExceededLimit, analyses: Analyses) -> Breach:
 
 
 def _advise_more_units(breach: Breach) -> Remedy:
+    """Return advice to buy enough throughput units for a broker, or to change its tier if that sells too few."""
     limit = breach.bound.limit
     per_unit = limit.per_key or limit.amount
     units = math.ceil(breach.measured.value / per_unit / breach.aim)

@@ -58,20 +58,24 @@ def growing_partition_finding(component: Component, analyses: Analyses, horizon:
 
 
 def _loaded_partitions(component: Component, analyses: Analyses) -> Iterator[GrowingPartition]:
-    """Yield the busiest partition for each declared limit, and for each documented one that a hot key shares."""
+    """Yield the busiest partition under each kind of load ("lane"), if the component's request rate is growing."""
     growth = growth_of(component, "request_rate")
     if not isinstance(growth, Growth):
         return
     count = partitions_of(component)
     for lane in lanes_of_keys(component, analyses.measures):
-        key = hot_key(component, of_writes=lane.access != "reads" or isinstance(component, Topic))
+        # Readers of a topic see the keys that were written to it.
+        uses_write_key = lane.access != "reads" or isinstance(component, Topic)
+        key = hot_key(component, of_writes=uses_write_key)
         if not lane.load or not _is_left_to_this_check(lane, key):
             continue
-        # Consumers can be added, up to one for each partition.
+
+        # Divide by partitions, not by today's consumers: those can be added, up to one for each partition.
         busiest = lane.busiest(key, count)
         total_demand = lane.load
         if lane.consume is not None and not has_hot_key(lane.consume):
-            total_demand = must_handle(lane.consume, analyses.load)  # what LAW133 reports once the limit is reached
+            # The queue can absorb peaks, so use the rate that consumers must sustain, as LAW133 does.
+            total_demand = must_handle(lane.consume, analyses.load)
         demand = busiest.share * total_demand
         # Blame the key if it makes up more than half of its partition's load.
         is_hot = exceeds(busiest.of_key, busiest.share / 2)
@@ -89,7 +93,10 @@ def _loaded_partitions(component: Component, analyses: Analyses) -> Iterator[Gro
 
 
 def _is_left_to_this_check(lane: Lane, key: HotKey | None) -> bool:
-    """Return whether growth towards this partition limit is checked here, rather than by the general limit checks."""
+    """Return whether growth towards this partition limit is checked here, rather than by the general limit checks.
+
+    A documented limit is checked here only if it is per node and there is a hot key.
+    """
     if isinstance(lane, DocumentedLane):
         return lane.is_of_node and key is not None
     # Without a hot key, a store's overall capacity isn't a partition problem.
@@ -142,7 +149,7 @@ def _finding(partition: GrowingPartition, forecast: Forecast, horizon: float) ->
         remedy=_remedy(partition, field, upper_first(forecast.deadline), exposure),
         assumes=partition.assumes,
         key="partition",
-        when=0 if forecast.months > SOON else None,
+        when=0 if forecast.months > SOON else None,  # a distant date ranks last
     )
 
 

@@ -93,19 +93,25 @@ def _overloads_of_partitions(component: Component, analyses: Analyses) -> Iterat
     keys = dict.fromkeys((write_key, read_key or write_key))
     # `is_least` marks a share that is only a lower bound, from the number of key values.
     known_keys = [key for key in keys if key is not None and not key.is_least]
+
+    # Keys other than the hottest, such as those of indexes, are checked for writes only.
     for key in cooler_write_keys(component):
         if key in keys or key.is_least:
             continue
         with unless_undecided():  # the hottest key asks for the same limits
             if overload := overload_by_key(key, component, analyses, has_reads=False):
                 yield overload
+
+    write_share_is_assumed = write_key is not None and bool(write_key.assumes)
     for key in known_keys:
-        overload = overload_by_key(key, component, analyses, has_reads=key == read_key)
-        # If an assumed write share replaces the declared one, it has already been checked for everything but reads.
-        is_replaced = key != write_key and write_key is not None and bool(write_key.assumes)
-        if overload and (not is_replaced or _is_of_reads(overload)):
+        is_read_key = key == read_key
+        overload = overload_by_key(key, component, analyses, has_reads=is_read_key)
+        # The assumed write share has already been checked for everything but reads.
+        only_reads_count = write_share_is_assumed and key != write_key
+        if overload and (not only_reads_count or _is_of_reads(overload)):
             yield overload
-            yield from _other_overloads(overload, analyses, has_reads=key == read_key)
+            yield from _other_overloads(overload, analyses, has_reads=is_read_key)
+
     if len(known_keys) < len(keys):
         # The hottest key's share is unknown, so only look for overloads that occur with any distribution.
         overload = _flooded_shards(component, analyses) or _overload_by_few_keys(component, analyses)
@@ -117,7 +123,11 @@ def _overloads_of_partitions(component: Component, analyses: Analyses) -> Iterat
 
 
 def _other_overloads(worst: Overload, analyses: Analyses, *, has_reads: bool) -> Iterator[HotPartition]:
-    """Yield the same key's overload of each other consumer, or of a datastore's reads next to its writes."""
+    """Yield the overloads by the same key as `worst` that need a finding of their own.
+
+    There is at most one for each other consumer of a topic, or for a datastore's reads if `worst` is about writes (and
+    vice versa). Reads count only with `has_reads`.
+    """
     if not isinstance(worst, HotPartition):
         return
     component = worst.component
@@ -125,7 +135,8 @@ def _other_overloads(worst: Overload, analyses: Analyses, *, has_reads: bool) ->
     declared_lanes, _ = _stated_lanes(component, analyses)
     for lane in declared_lanes:
         if _is_separate(lane, worst.lane) and (has_reads or lane.access != "reads"):
-            groups.setdefault(lane.consume or lane.access, []).append(lane)
+            consumer_or_access = lane.consume or lane.access
+            groups.setdefault(consumer_or_access, []).append(lane)
     rise = analyses.surges.highest(component)
     for lanes in groups.values():
         overload = _full_partition(worst.key, component, lanes, rise, analyses.load)
@@ -157,10 +168,11 @@ def _overload_by_few_keys(component: Component, analyses: Analyses) -> HotPartit
         return None
     stated_lanes, _ = lanes_of(component, analyses.load)
     lanes = [*stated_lanes, *_lanes_left_to_this_check(key, component, analyses)]
-    lanes = [lane for lane in lanes if lane.consume is None or pace_in_group(lane.consume) is None]  # otherwise LAW133
+    # LAW133 reports the consumers whose processing rate is known.
+    lanes = [lane for lane in lanes if lane.consume is None or pace_in_group(lane.consume) is None]
     overloads = (_hot_partition(key, component, lane, with_other_keys=False) for lane in lanes)
     worst = max((overload for overload in overloads if not overload.fits), key=lambda full: full.exposure, default=None)
-    return worst and _with_full_lanes(worst, lanes)
+    return None if worst is None else _with_full_lanes(worst, lanes)
 
 
 def _with_full_lanes(worst: HotPartition, lanes: list[Lane]) -> HotPartition:
@@ -177,13 +189,17 @@ def overload_by_key(key: HotKey, component: Component, analyses: Analyses, *, ha
     lanes = [lane for lane in lanes if has_reads or lane.access != "reads"]
     rise = analyses.surges.highest(component)
     if overload := _full_partition(key, component, lanes, rise, analyses.load):
-        # The exposure must not fall when more load hands a partition's limit over to another check.
-        shared = (lane for lane in documented_lanes(component, analyses.measures) if not lane.is_of_key)
-        limits = [*lanes, *(lane for lane in shared if has_reads or lane.access != "reads")]
+        # Rate the overload against all documented partition limits, even those that another check reports.
+        # Otherwise its exposure would fall once the load grows past one of them.
+        partition_lanes = (lane for lane in documented_lanes(component, analyses.measures) if not lane.is_of_key)
+        limits = [*lanes, *(lane for lane in partition_lanes if has_reads or lane.access != "reads")]
         return replace(_with_full_lanes(overload, lanes), fullest=_fullest_unit(overload, limits, rise))
     if not missing:
         return None
-    if not any(lane.load for lane in lanes if _shows_room(lane)) and (skew := _key_skew(key, component, analyses)):
+
+    # If no known limit proves that there is headroom, a very uneven key is reported for its share alone.
+    has_proven_headroom = any(lane.load for lane in lanes if _shows_room(lane))
+    if not has_proven_headroom and (skew := _key_skew(key, component, analyses)):
         return skew
     raise Unknown(*missing)
 
@@ -193,10 +209,11 @@ def _lanes_left_to_this_check(key: HotKey, component: Component, analyses: Analy
     partitions = partitions_of(component) or 1
     for lane in documented_lanes(component, analyses.measures):
         # The LIM checks report a key that exceeds a limit on its own, and LIM003 a key that is near a firm limit.
-        is_full = exceeds(lane.of_partition(key.share, partitions), lane.limit)
-        reported_from = 1.0 if is_full or lane.bound.limit.kind == "recommended" else NEAR
-        is_key_small = 0 < key.share * lane.load <= reported_from * lane.limit
-        depends_on_other_keys = partitions > 1 and is_key_small and not lane.is_of_key
+        partition_is_full = exceeds(lane.of_partition(key.share, partitions), lane.limit)
+        reported_from = 1.0 if partition_is_full or lane.bound.limit.kind == "recommended" else NEAR
+        key_load = key.share * lane.load
+        key_alone_is_unreported = 0 < key_load <= reported_from * lane.limit
+        depends_on_other_keys = partitions > 1 and key_alone_is_unreported and not lane.is_of_key
         if lane.load and (lane.is_of_node or depends_on_other_keys):
             yield lane
 
@@ -204,7 +221,8 @@ def _lanes_left_to_this_check(key: HotKey, component: Component, analyses: Analy
 def _shows_room(lane: Lane) -> bool:
     """Return whether staying within this limit proves that a partition has headroom.
 
-    Other documented limits are so high that the partition's consumer saturates first.
+    That holds for a declared limit, a node's limit, and a hard limit on what goes into a partition. Other documented
+    limits are so high that the partition's consumer saturates first.
     """
     if not isinstance(lane, DocumentedLane) or lane.is_of_node:
         return True
@@ -216,14 +234,17 @@ def _full_partition(
 ) -> HotPartition | None:
     """Return the worst overload of the hot key's partition, or None.
 
-    Look first at the key alone, then at its whole partition, then at its consumer, then at a partition above 80%.
+    Each of the `lanes` is one kind of load with its limit, and `rise` is the highest surge.
     """
+    # First choice: the key exceeds a limit on its own.
     by_key_alone = [_hot_partition(key, component, lane, with_other_keys=False) for lane in lanes]
     if overloaded := [overload for overload in by_key_alone if not overload.fits]:
         return max(overloaded, key=lambda overload: (overload.is_proven, overload.exposure))
-    lanes = [lane for lane in lanes if not lane.is_of_key]
-    at_peak = [_hot_partition(key, component, lane) for lane in lanes]
-    surged_lanes = [lane.in_surge(*rise) for lane in lanes if lane.rises_by(rise.factor)]
+
+    # Second: its whole partition does, at peak or in a surge.
+    partition_lanes = [lane for lane in lanes if not lane.is_of_key]
+    at_peak = [_hot_partition(key, component, lane) for lane in partition_lanes]
+    surged_lanes = [lane.in_surge(rise.factor, rise.name) for lane in partition_lanes if lane.rises_by(rise.factor)]
     in_surge = [_hot_partition(key, component, lane, rise) for lane in surged_lanes]
     full = [overload for overload in (*at_peak, *in_surge) if _is_overloaded_by_key(overload, load)]
     for overload in in_surge:
@@ -231,9 +252,13 @@ def _full_partition(
         is_only_checked_here = _is_burst_into_store(component, rise) or _is_of_node(overload.lane)
         if is_only_checked_here and not overload.fits:
             full.append(overload)
+
+    # Third: its consumer does, which may read several partitions.
     if not full:
         per_consumer = map(_as_shared_by_consumers, at_peak)
         full = [overload for overload in per_consumer if _is_overloaded_by_key(overload, load)]
+
+    # Last: its partition is above 80%.
     nearly_full = [overload for overload in at_peak if _is_nearly_filled_by_key(overload)]
     return max(full or nearly_full, key=lambda overload: overload.exposure, default=None)
 
@@ -249,8 +274,10 @@ def _fullest_unit(overload: HotPartition, lanes: list[Lane], rise: Rise) -> HotP
         # A limit that rests on a further assumption must not inflate a finding that doesn't.
         if lane.assumes not in ("", overload.lane.assumes):
             continue
-        units = _units_with_key(overload.key, overload.component, lane, rise)
-        fuller += [unit for unit in units if unit.fits == overload.fits and exceeds(unit.exposure, overload.exposure)]
+        for unit in _units_with_key(overload.key, overload.component, lane, rise):
+            is_on_same_side_of_limit = unit.fits == overload.fits
+            if is_on_same_side_of_limit and exceeds(unit.exposure, overload.exposure):
+                fuller.append(unit)
     return max(fuller, key=lambda unit: unit.exposure, default=None)
 
 
@@ -272,12 +299,14 @@ def _hot_partition(
     """
     partitions = partitions_of(component) or 1
     busiest = lane.busiest(key, partitions)
+    # An assumption about the key doesn't matter if its declared share already exceeds the limit.
+    is_certain = not lane.assumes and (not key.assumes or exceeds(key.stated_share * lane.load, lane.limit))
     return HotPartition(
         component=component,
         demand=lane.load * (busiest.share if with_other_keys else busiest.of_key),
         limit=lane.limit,
         is_firm=not isinstance(lane, DocumentedLane) or lane.bound.is_firm,
-        is_certain=not lane.assumes and (not key.assumes or exceeds(key.stated_share * lane.load, lane.limit)),
+        is_certain=is_certain,
         rise=rise,
         may_be_split=is_split_somehow(component),
         key=key,
@@ -291,7 +320,8 @@ def _as_shared_by_consumers(overload: HotPartition) -> HotPartition:
     """Return the overload of the hot key's consumer, which reads several partitions if there are fewer consumers."""
     lane = overload.lane
     effective_count = lane.parts(overload.partitions)
-    if lane.consume is None or effective_count.shortfall is None:
+    has_consumer_per_partition = effective_count.shortfall is None
+    if lane.consume is None or has_consumer_per_partition:
         return overload
     consumers = int(effective_count.value)
     demand = lane.load * busiest_share(lane.consume, consumers, overload.key.share)
@@ -299,15 +329,18 @@ def _as_shared_by_consumers(overload: HotPartition) -> HotPartition:
 
 
 def _is_overloaded_by_key(overload: HotPartition, load: Load) -> bool:
-    """Return whether the partition or consumer is overloaded, except where even keys would be reported too."""
+    """Return whether the hot key, and not the total load, is to blame for an overloaded partition or consumer."""
     consume = overload.lane.consume
     if consume is None or overload.fits or overload.partitions == 1:
-        return _is_filled_by_key(overload, 1.0)
+        return _is_filled_by_key(overload, share_of_limit=1.0)
     group = consumer_usage(consume, load)
     if not has_hot_key(consume) and not (group and group.is_overloaded):
         return False  # the queue absorbs the peak, as it does with even keys
     even = usage_with_even_keys(consume, load)
-    return _is_filled_by_key(overload, 1.0) or even is None or not even.is_overloaded  # otherwise LAW133
+    if _is_filled_by_key(overload, share_of_limit=1.0):
+        return True
+    # If the consumers would fall behind with even keys too, LAW133 reports that.
+    return even is None or not even.is_overloaded
 
 
 def _is_filled_by_key(overload: HotPartition, share_of_limit: float) -> bool:
@@ -341,7 +374,8 @@ def _flooded_shards(store: Component, analyses: Analyses) -> TooFewPartitions | 
     if not _is_burst_into_store(store, rise):
         return None
     shards = partitions_of(store) or 1
-    lanes = [lane.in_surge(*rise) for lane in lanes_of(store, analyses.load)[0]]
+    peak_lanes, _ = lanes_of(store, analyses.load)
+    lanes = [lane.in_surge(rise.factor, rise.name) for lane in peak_lanes]
     lane = max(lanes, key=lambda lane: lane.load / lane.limit, default=None)
     if lane is None or not exceeds(lane.load / shards, lane.limit):
         return None
@@ -365,7 +399,9 @@ def _key_skew(key: HotKey, component: Component, analyses: Analyses) -> SkewedKe
         return None
     count, parts = _units_sharing_keys(component)
     max_share = skew_threshold(component)
-    if (parts == "consumers" and count <= 1) or not exceeds(key.share, max_share):
+    if parts == "consumers" and count <= 1:
+        return None  # a single consumer gets the whole load, whatever the keys are
+    if not exceeds(key.share, max_share):
         return None
     return SkewedKey(
         component=component,
@@ -379,7 +415,10 @@ def _key_skew(key: HotKey, component: Component, analyses: Analyses) -> SkewedKe
 
 
 def skew_threshold(component: Component) -> float:
-    """Return the share above which a key counts as hot if no limit is known."""
+    """Return the share above which a key counts as hot if no limit is known.
+
+    That is twice an even share, or a fixed share if there are so few partitions that twice is normal.
+    """
     count, _ = _units_sharing_keys(component)
     return FAIR / count if count >= FEW else MAX_KEY_SHARE
 
@@ -420,6 +459,8 @@ def too_few_values(component: Component, analyses: Analyses) -> TooFewValues | N
     needed_values = keys_for_even_partitions(partitions)
     if values >= needed_values:
         return None
+
+    # An uneven spread is harmless if the fullest partition stays within its declared limits, even in a surge.
     lanes, missing = lanes_of(component, analyses.load)
     lanes = [lane for lane in lanes if not lane.is_of_key]
     surge = analyses.surges.highest(component).factor
@@ -429,6 +470,8 @@ def too_few_values(component: Component, analyses: Analyses) -> TooFewValues | N
         raise Unknown(*missing)
     if has_room and lanes and not missing:
         return None
+
+    # Without declared limits, the documented ones decide for a topic that has a value for each partition.
     can_fill_all = isinstance(component, Topic) and values >= partitions
     if not lanes and can_fill_all and _fits_documented_limits(component, fullest_share * surge, analyses):
         return None

@@ -82,6 +82,7 @@ def finding_of(overload: Overload, severity: Severity, analyses: Analyses) -> Fi
 
 
 def _full_lanes_of_store(overload: Overload) -> tuple[Lane, ...]:
+    """Return each kind of load, such as reads or writes, that overloads a datastore's partition. Topics have none."""
     if isinstance(overload.component, Topic) or not isinstance(overload, HotPartition | HotRow | TooFewPartitions):
         return ()
     return overload.lane, *overload.full_lanes
@@ -213,6 +214,7 @@ def _hot_partition_finding(overload: HotPartition, severity: Severity, analyses:
 
 
 def _nominal_evidence(unit: HotPartition) -> tuple[Evidence, ...]:
+    """Return evidence of the exposure if partitions were divided evenly, where consumers read several each."""
     if not unit.few_consumers:
         return ()
     return nominal_evidence(unit.lane.of_partition(unit.key.share, unit.partitions) / unit.limit, unit.exposure)
@@ -510,7 +512,8 @@ def _describe_full_part(overload: ExceededLimit) -> str:
     """Return the part that is over its limit, such as "a key in 'orders'" or "a partition of 'orders'"."""
     name = overload.component.label
     limit = overload.breach.bound.limit
-    if limit.measure in OF_ONE_QUEUE or limit.id in BOUGHT:
+    is_of_throughput_units = limit.id in BOUGHT
+    if limit.measure in OF_ONE_QUEUE or is_of_throughput_units:
         return f"'{name}'"
     if (overload.breach.measured.field or "").startswith("indexes"):
         return f"an index key in '{name}'"

@@ -90,7 +90,9 @@ def exceeded_rates(component: Component, analyses: Analyses) -> Iterator[Exceede
     if keeps_partitions(component, analyses):
         yield from _exceeded_rates_of_log(component, comparison, analyses)
         return
+
     compared = [breach for breach in comparison.compared if _is_rate_of_a_part(breach)]
+    # If the tier is not set, use the most generous limit, and ask for the tier where it would decide.
     compared += filter(_is_of_key_or_partition, comparison.mildest)
     missing = {field for measure, fields in comparison.missing.items() if measure in _MEASURES for field in fields}
     if comparison.in_some_tier:
@@ -100,16 +102,19 @@ def exceeded_rates(component: Component, analyses: Analyses) -> Iterator[Exceede
         raise NotApplicable
     if lacks_name_of_key(component):
         missing.add("partition_key.name")
+
     exceeded = [breach for breach in comparison.breaches if breach.level != "near" and _is_rate_of_a_part(breach)]
-    at_peak = _by_fault(exceeded)
+    at_peak = _by_cause_and_access(exceeded)
     may_be_split = is_split_somehow(component)
     for (cause, _), breaches in at_peak.items():
         # The fix has to make room for both reads and writes.
         same_cause = [breach for breach in exceeded if _cause_key(breach) == cause]
         overloads = (exceeded_limit(breach, *same_cause, may_be_split=may_be_split) for breach in breaches)
         yield max(overloads, key=_severity_key)
-    for fault, breaches in _by_fault(compared).items():
-        if fault not in at_peak:
+
+    # What holds at peak may still be exceeded in a surge.
+    for cause_and_access, breaches in _by_cause_and_access(compared).items():
+        if cause_and_access not in at_peak:
             yield from _limits_exceeded_in_surge(component, breaches, analyses)
     if missing:
         raise Unknown(*sorted(missing))
@@ -140,7 +145,7 @@ def _is_rate_of_a_part(breach: Breach) -> bool:
     return breach.bound.limit.measure in _MEASURES or breach.bound.limit.id in BOUGHT
 
 
-def _by_fault(breaches: list[Breach]) -> dict[tuple[str, bool], list[Breach]]:
+def _by_cause_and_access(breaches: list[Breach]) -> dict[tuple[str, bool], list[Breach]]:
     """Return the breaches by their cause, and by whether they limit reads."""
     groups: dict[tuple[str, bool], list[Breach]] = {}
     for breach in breaches:
@@ -167,16 +172,19 @@ def tightest_in_surge(overload: ExceededLimit, analyses: Analyses) -> Breach:
     factor = analyses.surges.highest(overload.component).factor
     comparison = given(analyses.measures.compare_rates(overload.component))
     reported = overload.breach
-    same_cause = [
-        breach._replace(measured=breach.measured.scaled(factor))
-        for breach in filter(_is_rate_of_a_part, (*comparison.compared, *comparison.mildest))
-        if _cause_key(breach) == _cause_key(reported) and breach.bound.limit.id != reported.bound.limit.id
-    ]
-    exceeded = [breach for breach in same_cause if exceeds(breach.exposure, 1)]
-    if not overload.rise:
+    also_exceeded = []
+    for breach in filter(_is_rate_of_a_part, (*comparison.compared, *comparison.mildest)):
+        if _cause_key(breach) != _cause_key(reported) or breach.bound.limit.id == reported.bound.limit.id:
+            continue
+        in_surge = breach._replace(measured=breach.measured.scaled(factor))
+        if exceeds(in_surge.exposure, 1):
+            also_exceeded.append(in_surge)
+
+    already_includes_surge = bool(overload.rise)
+    if not already_includes_surge:
         reported = reported._replace(measured=reported.measured.scaled(factor))
-    tightest = max([reported, *exceeded], key=lambda breach: breach.exposure)
-    return tightest._replace(sole=reported.sole and not exceeded)
+    tightest = max([reported, *also_exceeded], key=lambda breach: breach.exposure)
+    return tightest._replace(sole=reported.sole and not also_exceeded)
 
 
 def _severity_key(overload: ExceededLimit) -> tuple[bool, bool, float]:

@@ -33,10 +33,15 @@ HEAP_OF_SHARDS_UNTIL = (8, 3)
 def large_partitions(store: Datastore, analyses: Analyses) -> Overload | None:
     """Return the worst overload that too few partition keys cause in a wide-column store, or None."""
     beyond_documented = beyond_documented_size(store, analyses)
-    mean = next((data for data in largest_values(store, analyses.load) if data.origin == "mean"), None)
-    keys = key_of(store).count
-    if mean and keys and (overload := _oversized_partitions(store, "records", keys, CELLS, is_firm=True)):
-        return replace(overload, data=mean, is_certain=not mean.assumes)
+    average_key = next((data for data in largest_values(store, analyses.load) if data.origin == "mean"), None)
+    key_count = key_of(store).count
+    # Each key is one partition. Cassandra's hard limit on the cells in it outranks the documented sizes.
+    if (
+        average_key
+        and key_count
+        and (overload := _oversized_partitions(store, "records", key_count, CELLS, is_firm=True))
+    ):
+        return replace(overload, data=average_key, is_certain=not average_key.assumes)
     if beyond_documented:
         return beyond_documented
     fields = ("partition_key.cardinality", "records", "size")
@@ -95,19 +100,20 @@ def overloads_of_search(store: Datastore, analyses: Analyses) -> Iterator[Overlo
 
 
 def _large_shards(store: Datastore, analyses: Analyses) -> Overload | None:
+    """Return the first limit that a search cluster's average shard exceeds, or else that of its largest key."""
     shards = need(store, "shards")
     if not shards:
         raise NotApplicable
-    overload = (
-        _oversized_partitions(store, "documents", shards, DOCUMENTS, is_firm=True)
-        or _oversized_partitions(store, "bytes", shards, recommended_shard_size(store, analyses), is_firm=False)
-        or _oversized_partitions(
-            store, "documents", shards, _catalogue_limit(store, "documents_per_shard", analyses), is_firm=False
-        )
-    )
-    if overload is None:
-        need(store, "size")
-    return overload or _shard_of_largest_key(store, shards, analyses)
+    if overload := _oversized_partitions(store, "documents", shards, limit=DOCUMENTS, is_firm=True):
+        return overload
+    recommended_bytes = recommended_shard_size(store, analyses)
+    if overload := _oversized_partitions(store, "bytes", shards, recommended_bytes, is_firm=False):
+        return overload
+    recommended_documents = _catalogue_limit(store, "documents_per_shard", analyses)
+    if overload := _oversized_partitions(store, "documents", shards, recommended_documents, is_firm=False):
+        return overload
+    need(store, "size")  # without it, the shards aren't known to fit
+    return _shard_of_largest_key(store, shards, analyses)
 
 
 def _shard_of_largest_key(store: Datastore, shards: int, analyses: Analyses) -> LargePartitions | None:

@@ -124,10 +124,10 @@ def hot_partition(component: Component, analyses: Analyses) -> Iterator[Finding]
             load: {reads: 0/s, writes: 8k/s}
             capacity: {reads: 16k/s, writes: 16k/s}
     """
-    if shortfall := shortfall_of_name(component):
+    if key_name_mismatch := shortfall_of_name(component):
         from archlint.checks.limits.partitions.messages import finding_of_other_key
 
-        yield finding_of_other_key(component, shortfall)
+        yield finding_of_other_key(component, key_name_mismatch)
     for overload in overloads_by_hot_keys(component, analyses):
         from archlint.checks.limits.partitions.messages import finding_of
 

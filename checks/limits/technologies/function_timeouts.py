@@ -162,16 +162,18 @@ def function_timeout_below_its_work(component: Component, analyses: Analyses) ->
         services:
           reports: {technology: lambda, latency: {p99: 4s}, settings: {Timeout: 20}}
     """
+    # A gateway limits how long it waits for a response, and a function how long it runs.
     measure = UPSTREAM if _is_gateway(component) else EXECUTION
     comparison = analyses.measures.compare(component)
     cutoff = _earliest_cutoff(component, measure, analyses)
     missing = set(comparison.missing.get(measure, ())) if comparison is not None else set()
-    reported = list(_documented_limit_findings(component, measure, analyses))
-    if cutoff is None and not missing and not reported:
+    limit_findings = list(_documented_limit_findings(component, measure, analyses))
+    if cutoff is None and not missing and not limit_findings:
         raise NotApplicable
-    yield from reported
+    yield from limit_findings
+
     if cutoff is not None:
-        for outcome in _cutoff_findings(component, cutoff, {finding.at for finding in reported}, analyses):
+        for outcome in _cutoff_findings(component, cutoff, {finding.at for finding in limit_findings}, analyses):
             if isinstance(outcome, Unknown):
                 missing.update(outcome.fields)
             else:
@@ -202,8 +204,9 @@ def _earliest_cutoff(component: Component, measure: str, analyses: Analyses) -> 
 def _cutoff_from_limit(bound: Bound) -> _Cutoff:
     from archlint.checks.limits.limit_findings import source_of
 
-    basis = "stated" if bound.said else bound.limit.kind
-    return _Cutoff(bound.amount, bound.said, basis, source_of(bound), bound.limit.source.url or "")
+    declaring_field = bound.said
+    basis = "stated" if declaring_field else bound.limit.kind
+    return _Cutoff(bound.amount, declaring_field, basis, source_of(bound), bound.limit.source.url or "")
 
 
 def _documented_limit_findings(component: Component, measure: str, analyses: Analyses) -> Iterator[Finding]:
@@ -258,6 +261,7 @@ def _cutoff_findings(
         yield from _gateway_findings(component, cutoff, reported, analyses)
     if not isinstance(component, Caller):
         return
+    # A request timeout only ends the response, whereas a function platform kills the run itself.
     is_request_timeout = cutoff.field == "timeout" and not does(component, "cuts-off-runs")
     if is_request_timeout:
         yield from _slow_answer_findings(component, component, slow_answers(component), cutoff)
@@ -279,21 +283,41 @@ def _gateway_findings(
         # An ingress annotation on the target overrides the gateway's timeout.
         annotated = annotated_wait(gateway, (target,))
         target_cutoff = _Cutoff(annotated, "settings") if annotated else cutoff
-        answers = [] if target in reported else slow_answers(target, operations)
         outer_calls = calls_by_target.get(target, [])
-        wait_times = _waits_behind_gateway(target, outer_calls, analyses)
-        findings = _slow_answer_findings(gateway, target, answers, target_cutoff)
-        for wait, call in _waits_over(wait_times, target_cutoff):
-            outer_call = next(outer for outer in outer_calls if may_cause(outer, call))
-            findings.append(_abandoned_call_finding(gateway, outer_call, call, wait, target_cutoff, analyses))
-        yield from findings
-        if not findings and target not in reported:
-            yield from _abandoned_function_findings(gateway, target, wait_times, target_cutoff, analyses)
+        yield from _gateway_target_findings(
+            gateway, target, operations, outer_calls, target_cutoff, analyses, is_reported=target in reported
+        )
+
     # Drafts give a private gateway no callers, only the functions that it needs.
-    needed = {edge.targets[0]: None for edge in gateway.outgoing if edge.kind == "depends_on" and edge.targets}
+    needed = dict.fromkeys(edge.targets[0] for edge in gateway.outgoing if edge.kind == "depends_on" and edge.targets)
     for target in needed:
         if target not in (*reported, *calls_by_target, *entries) and may_end_requests(target):
             yield from _abandoned_function_findings(gateway, target, [], cutoff, analyses)
+
+
+def _gateway_target_findings(
+    gateway: Component,
+    target: Component,
+    operations: set[str | None],
+    outer_calls: list[Call],
+    cutoff: _Cutoff,
+    analyses: Analyses,
+    *,
+    is_reported: bool,
+) -> Iterator[Finding | Unknown]:
+    """Yield findings for one target whose responses, own calls or function runs outlast the gateway's cutoff.
+
+    `outer_calls` reach the target through the gateway. `is_reported` means that its latency already has a finding.
+    """
+    answers = [] if is_reported else slow_answers(target, operations)
+    wait_times = _waits_behind_gateway(target, outer_calls, analyses)
+    findings = _slow_answer_findings(gateway, target, answers, cutoff)
+    for wait, call in _waits_over(wait_times, cutoff):
+        outer_call = next(outer for outer in outer_calls if may_cause(outer, call))
+        findings.append(_abandoned_call_finding(gateway, outer_call, call, wait, cutoff, analyses))
+    yield from findings
+    if not findings and not is_reported:
+        yield from _abandoned_function_findings(gateway, target, wait_times, cutoff, analyses)
 
 
 def _slow_answer_findings(
@@ -374,15 +398,21 @@ def _advise_later_cutoff(component: Component, wait: float, analyses: Analyses) 
 
 
 def _advise_shorter_wait(call: Call, cutoff: _Cutoff, if_too_short: str, analyses: Analyses) -> Remedy:
-    """Return the advice to end the call before the cutoff, or to move it if its target needs longer."""
+    """Return advice to end the call before the cutoff, or to speed it up or defer it if its target needs longer.
+
+    `if_too_short` says what to do if the shorter timeout turns out not to be enough.
+    """
     advice = timeout_advice(analyses)
     if shorter := advice.fit(call, cutoff.after):
         return either(shorter.explained(f", so '{call.caller.label}' still has time to respond", if_too_short))
-    # `slowest_answer` returns (seconds, field).
-    slowest = max((answer[0] for target in call.targets if (answer := slowest_answer(target))), default=0.0)
-    if slowest < _SHARE_FOR_A_CALL * cutoff.after:
-        deadline = NewTimeouts(_advise_deadline(call, _SHARE_FOR_A_CALL * cutoff.after), advice.caveat([call]))
+
+    known_answers = filter(None, map(slowest_answer, call.targets))
+    slowest = max((seconds for seconds, _field in known_answers), default=0.0)
+    time_for_call = _SHARE_FOR_A_CALL * cutoff.after
+    if slowest < time_for_call:
+        deadline = NewTimeouts(_advise_deadline(call, time_for_call), advice.caveat([call]))
         return either(deadline.explained("", if_too_short))
+
     reason = f"it takes up to {show(slowest, 's')} to respond"
     if answer_is_needed(call) or not call.writes:
         return either(

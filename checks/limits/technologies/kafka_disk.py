@@ -234,37 +234,39 @@ def _full_disk_finding(
     )
 
 
-def _large_partition_finding(retained: Kept, partition: float, size: float) -> Finding:
+def _large_partition_finding(retained: Kept, partition_bytes: float, disk_bytes: float) -> Finding:
     """Return the finding that one partition is larger than the disk of a node, although all disks together suffice."""
     topic = retained.topic
     retention = given(retained.retention)
+    # The bytes are only an upper bound if they come from the peak rate or a maximum message size.
     is_certain = retained.mean and retained.sized
-    by_key = hot_key(topic) is not None
-    limit = quoted_edit(f"max_size: {round_down(NEAR * size / 2, 'B').text}", topic)
+    has_hot_key = hot_key(topic) is not None
+    size_cap = quoted_edit(f"max_size: {round_down(NEAR * disk_bytes / 2, 'B').text}", topic)
     return Finding(
         at=topic,
-        field="partition_key" if by_key else "partitions",
-        severity=ERROR if is_certain and not by_key and not retention.by_default else WARNING,
+        field="partition_key" if has_hot_key else "partitions",
+        severity=ERROR if is_certain and not has_hot_key and not retention.by_default else WARNING,
         message=(
-            f"The largest partition of '{topic.label}' needs {'' if is_certain else 'up to '}{show(partition, 'B')} "
-            f"on a single node, but each disk holds only {show(size, 'B')}. Adding nodes won't help"
+            f"The largest partition of '{topic.label}' needs {'' if is_certain else 'up to '}"
+            f"{show(partition_bytes, 'B')} "
+            f"on a single node, but each disk holds only {show(disk_bytes, 'B')}. Adding nodes won't help"
         ),
-        summary=f"a partition needs {show(partition, 'B')} but disks hold {show(size, 'B')}",
-        exposure=partition / size if size else None,
+        summary=f"a partition needs {show(partition_bytes, 'B')} but disks hold {show(disk_bytes, 'B')}",
+        exposure=partition_bytes / disk_bytes if disk_bytes else None,
         evidence=(
             Evidence(f"bytes into {topic.name}", retained.rate, "B/s"),
             Evidence(f"retention{retention.mark}", retention.value, "s"),
-            Evidence("largest partition", partition, "B"),
-            Evidence("disk", size, "B"),
+            Evidence("largest partition", partition_bytes, "B"),
+            Evidence("disk", disk_bytes, "B"),
         ),
         formula="bytes in x retention x busiest partition share",
-        assumes="the hottest key's share of traffic is constant" if by_key else "",
+        assumes="the hottest key's share of traffic is constant" if has_hot_key else "",
         remedy=either(
             f"Raise `disk.size` on '{topic.broker.label}' to "
-            + edit("disk.size", round_up(partition / NEAR, "B").text, topic.broker),
-            "If no consumer needs older messages, cap the partition size (" + limit + ")",
+            + edit("disk.size", round_up(partition_bytes / NEAR, "B").text, topic.broker),
+            "If no consumer needs older messages, cap the partition size (" + size_cap + ")",
         ),
-        related=(Related(topic.broker, f"each disk holds {show(size, 'B')}", "disk.size"),),
+        related=(Related(topic.broker, f"each disk holds {show(disk_bytes, 'B')}", "disk.size"),),
         explains=("partition_size",),
     )
 

@@ -247,10 +247,13 @@ def _consequence(topic: Topic, min_in_sync: int, copy_count: int, analyses: Anal
         severity = ERROR if is_certain else WARNING
         effect = fails if never_succeeds else f"if one broker goes down, {fails}"
         return severity, effect
+
+    # No producer is known to wait for all replicas.
+    are_all_acks_known = bool(writers) and all(acks_setting is not None for _, acks_setting in writers)
     if is_minimum_capped:
-        consumer_effect = "if one broker goes down, consumers see no new messages"
-        return (WARNING if writers and all(acks_setting for _, acks_setting in writers) else ERROR), consumer_effect
-    if not writers or any(acks_setting is None for _, acks_setting in writers):
+        severity = WARNING if are_all_acks_known else ERROR
+        return severity, "if one broker goes down, consumers see no new messages"
+    if not are_all_acks_known:
         if is_minimum_capped is None:
             return WARNING, "losing one broker blocks all writes with `acks: all` (the default since Kafka 3.0)"
         raise Unknown("services.*.publishes.acks")
@@ -265,12 +268,11 @@ def _no_spare_copy_finding(
     survivors = copy_count.value - 1
     can_lower = survivors >= 2
     place, field = (min_in_sync.at, min_in_sync.field) if can_lower else (copy_count.at, copy_count.field)
-    has_brokers = (topic.broker.spec.nodes or min_in_sync.value + 1) > min_in_sync.value
-    clears = (
-        [Clear(copy_count.field, min_in_sync.value + 1, str(min_in_sync.value + 1), severity, copy_count.at)]
-        if has_brokers
-        else []
-    )
+    needed_copies = min_in_sync.value + 1
+    brokers = topic.broker.spec.nodes
+    clears = []
+    if not brokers or brokers > min_in_sync.value:  # an unknown number of brokers may be enough
+        clears.append(Clear(copy_count.field, needed_copies, str(needed_copies), severity, copy_count.at))
     if can_lower:  # one replica in sync would lose acknowledged messages
         clears.append(Clear(min_in_sync.field, survivors, str(survivors), severity, min_in_sync.at))
     return Finding(
@@ -279,7 +281,7 @@ def _no_spare_copy_finding(
         severity=severity,
         message=(
             f"'{topic.label}' requires {show(min_in_sync.value, 'in-sync replicas')}"
-            f"{' by default' * min_in_sync.by_default} and has "
+            f"{' by default' if min_in_sync.by_default else ''} and has "
             f"only {show(copy_count.value, 'replicas')}, so {effect}"
         ),
         summary=f"'{topic.label}' can't tolerate a broker failure",

@@ -109,10 +109,13 @@ def postgres_xid_or_sequence(store: Datastore, analyses: Analyses, options: Vacu
     """
     missing: set[str] = set()
     for index, counter in enumerate(given(store.spec.counters)):
-        if not is_postgresql(store) and not returns_by_vacuum(store, counter):
+        if returns_by_vacuum(store, counter):  # only transaction IDs are freed again by vacuum
+            outcomes = _transaction_id_findings(store, index, counter, analyses, options)
+        elif is_postgresql(store):
+            outcomes = _sequence_findings(store, index, counter, analyses, options)
+        else:
             continue
-        check_counter = _transaction_id_findings if returns_by_vacuum(store, counter) else _sequence_findings
-        for outcome in check_counter(store, index, counter, analyses, options):
+        for outcome in outcomes:
             if isinstance(outcome, Unknown):
                 missing.update(outcome.fields)
             else:
@@ -170,6 +173,13 @@ def _overdue_vacuum_finding(
     if math.isfinite(remaining_days) and age < LAST:
         when = forecast.when(f"on {forecast.date}" if forecast.as_of else f"in {show(remaining_days, 'days')}")
         days_note = f", which it is {forecast.projected_to('reach', 'reached')} {when}"
+
+    evidence = [Evidence("age", age), Evidence("vacuum forced at", forced_age), Evidence("writes refused at", LAST)]
+    if counter.rate:
+        evidence.append(Evidence("rate", float(counter.rate), "/s"))
+    if math.isfinite(remaining_days):
+        evidence.append(forecast_evidence("days left", remaining_days, forecast))
+    exposure_by_time = options.days / remaining_days if 0 < remaining_days < math.inf else 0.0
     return Finding(
         at=store,
         field=f"counters[{index}].now",
@@ -180,14 +190,8 @@ def _overdue_vacuum_finding(
             f"To prevent wraparound, PostgreSQL rejects all writes at age {show(LAST)}{days_note}"
         ),
         summary=_wraparound_summary(store.label, counter.name),
-        exposure=max(quotient(age, allowed), options.days / remaining_days if 0 < remaining_days < math.inf else 0.0),
-        evidence=(
-            Evidence("age", age),
-            Evidence("vacuum forced at", forced_age),
-            Evidence("writes refused at", LAST),
-            *((Evidence("rate", float(counter.rate), "/s"),) if counter.rate else ()),
-            *((forecast_evidence("days left", remaining_days, forecast),) if math.isfinite(remaining_days) else ()),
-        ),
+        exposure=max(quotient(age, allowed), exposure_by_time),
+        evidence=tuple(evidence),
         formula="days left = (2^31 - 1 - 3 million - age) / rate",
         remedy=(
             "Unblock vacuum by ending old or prepared transactions and dropping unused replication slots. Then run "
@@ -200,7 +204,11 @@ def _short_vacuum_window_finding(store: Datastore, counter: Any, forced_age: flo
     rate = float(counter.rate)
     key = freeze_setting(counter)
     window = vacuum_window(forced_age, rate)
+    # PostgreSQL stops writes at age `LAST`, so vacuum must start at least `options.least` days before that.
     highest_setting = math.floor(LAST - rate * options.least * DAY)
+    clears: tuple[Clear, ...] = ()
+    if highest_setting > 0:
+        clears = (Clear(f"settings.{key}", highest_setting, str(highest_setting), WARNING),)
     return Finding(
         at=store,
         field=f"settings.{key}",
@@ -219,9 +227,7 @@ def _short_vacuum_window_finding(store: Datastore, counter: Any, forced_age: flo
             Evidence("time for the vacuum", window, "s"),
         ),
         formula="(2^31 - 1 - 3 million - vacuum forced at) / rate",
-        clears=(Clear(f"settings.{key}", highest_setting, str(highest_setting), WARNING),)
-        if highest_setting > 0
-        else (),
+        clears=clears,
         remedy=f"Batch more rows into each transaction, and update `rate`. Also lower `{key}` under `settings`.",
     )
 

@@ -89,34 +89,35 @@ def postgres_slots(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     """
     subject = analyses.measures.subject(store)
     slot_count = next(iter(analyses.measures.of(store, "replication_slots")), None)
-    if (
-        subject is None
-        or slot_count is None
-        or isinstance(slot_count, Unknown)
-        or not (slot_count.value or slot_count.missing)
-    ):
+    if subject is None or slot_count is None or isinstance(slot_count, Unknown):
         raise NotApplicable
     if not slot_count.value:
-        raise Unknown(*slot_count.missing)
-    idle_setting = analyses.measures.setting(store, FORGOTTEN)
+        if slot_count.missing:
+            raise Unknown(*slot_count.missing)
+        raise NotApplicable
+
+    idle_timeout = analyses.measures.setting(store, FORGOTTEN)
     # PostgreSQL then invalidates idle replication slots itself.
-    if idle_setting is not None and (time(idle_setting.value, MINUTE) or 0) > 0:
+    if idle_timeout is not None and (time(idle_timeout.value, MINUTE) or 0) > 0:
         return
-    keep_setting = analyses.measures.setting(store, KEPT)
-    wal_limit = None if keep_setting is None else size(keep_setting.value, MEBIBYTE)
-    if keep_setting is not None and wal_limit is None:
-        raise Unknown(keep_setting.field)
+    wal_limit_setting = analyses.measures.setting(store, KEPT)
+    wal_limit = None if wal_limit_setting is None else size(wal_limit_setting.value, MEBIBYTE)
+    if wal_limit_setting is not None and wal_limit is None:
+        raise Unknown(wal_limit_setting.field)
     free = free_disk_bytes(store)
     # A negative limit means unlimited.
     if wal_limit is not None and wal_limit >= 0 and (free is None or not exceeds(wal_limit, free)):
         return
+
     readers = change_readers(subject)
     if store.spec.size is None and (wal_limit is None or wal_limit < 0):
         free = None  # with an unknown data size, this is the whole disk, so don't show it as free space
+    # A projection may be fed by something other than a replication slot.
     certain_readers = [name for name in readers if name not in store.system.manifest.projections]
     names = certain_readers or readers
     slot = f"the replication slot used by {listed_names(names)}" if names else "its standbys' replication slots"
-    if keep_setting is None and len(readers) >= slot_count.value and not certain_readers:
+    all_readers_are_guessed = len(readers) >= slot_count.value and not certain_readers
+    if wal_limit_setting is None and all_readers_are_guessed:
         condition = f"If {listed_names(readers, 'or')} reads from a replication slot"
         finding = _slot_finding(store, int(slot_count.value), "that slot", wal_limit, free)
         yield replace(finding, severity=INFO, message=f"{condition}, {finding.message}")
@@ -125,6 +126,10 @@ def postgres_slots(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
 
 
 def _slot_finding(store: Datastore, slot_count: int, slot: str, wal_limit: float | None, free: float | None) -> Finding:
+    """Return the finding that a stalled replication slot can retain more WAL than the disk has `free`.
+
+    `wal_limit` is in bytes: None if it is unset, and negative for unlimited.
+    """
     is_old_release = is_too_old_for_limit(store)
     is_bounded = wal_limit is not None and wal_limit >= 0
     rows = [Evidence("slots", slot_count)]

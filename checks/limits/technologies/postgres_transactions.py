@@ -81,6 +81,7 @@ def idle_in_transaction(store: Datastore, analyses: Analyses) -> Iterator[Findin
         if configured is not None and key == IDLE:
             disabled_setting = configured
     calls = [call for call in calls_to(store) if not _ends_idle_transactions(store, call, analyses)]
+    # Every caller has a timeout of its own. With no callers at all, only an explicitly disabled one is reported.
     if not calls and (disabled_setting is None or any(calls_to(store))):
         raise NotApplicable
     held_connection, missing = held_across_calls(store, calls)

@@ -116,11 +116,14 @@ def redis_persistence_against_rpo(component: Component, analyses: Analyses) -> I
         return
     if stated(component.spec, "replica_of") is not None or (rpo is None and isinstance(component, Cache)):
         raise NotApplicable
+
+    # What is on disk only matters in failures that take down every replica, such as the loss of their zone.
     loss = crash_loss(component, analyses)
     scopes = scopes_without_copy(component)
     if isinstance(loss, Unknown):
         raise loss
-    if not loss.said and stated(component.spec, "durability") is not None:
+    uses_default_persistence = not loss.said
+    if uses_default_persistence and stated(component.spec, "durability") is not None:
         raise NotApplicable
     if rpo is None:
         raise Unknown("rpo")
@@ -128,14 +131,15 @@ def redis_persistence_against_rpo(component: Component, analyses: Analyses) -> I
         raise scopes
     if not scopes:
         raise NotApplicable
-    allowed = {scope: time for scope in scopes if (time := objective_for(rpo, scope)) is not None}
-    if not allowed:
+
+    rpo_by_scope = {scope: time for scope in scopes if (time := objective_for(rpo, scope)) is not None}
+    if not rpo_by_scope:
         raise Unknown(f"rpo.{scopes[0]}")
-    scope = min(allowed, key=lambda name: allowed[name])
+    scope = min(rpo_by_scope, key=lambda name: rpo_by_scope[name])
     backup_interval = stated(component.spec, "backup.every")
     worst_loss = min(loss.most, backup_interval) if isinstance(backup_interval, float) else loss.most
-    if exceeds(worst_loss, allowed[scope]):
-        yield _crash_loss_finding(component, loss, allowed[scope], scope, analyses)
+    if exceeds(worst_loss, rpo_by_scope[scope]):
+        yield _crash_loss_finding(component, loss, rpo_by_scope[scope], scope, analyses)
 
 
 def _emptied_replicas_finding(store: Component, analyses: Analyses) -> Finding | None:
@@ -207,6 +211,8 @@ def _crash_loss_finding(
     component: Component, loss: CrashLoss, allowed: float, scope: str, analyses: Analyses
 ) -> Finding:
     """Return the finding that a crash loses more than the `allowed` seconds of writes."""
+    is_declared = loss.said
+    rests_on_default = not is_declared and loss.key != IN_MEMORY
     is_certain = exceeds(loss.least, allowed)
     lost = loss.least if is_certain else loss.most
     name = component.label
@@ -220,8 +226,8 @@ def _crash_loss_finding(
         at=component,
         field="replication.factor" if loss.key == IN_MEMORY else f"settings.{loss.key}",
         severity=ERROR if is_certain else WARNING,
-        assumes="" if loss.said or loss.key == IN_MEMORY else f"the default `{loss.key}` setting",
-        traits=default_trait_if(not loss.said and loss.key != IN_MEMORY),
+        assumes=f"the default `{loss.key}` setting" if rests_on_default else "",
+        traits=default_trait_if(rests_on_default),
         message=f"'{name}' has an RPO of {rpo} but loses {amount} if {failure}, because {cause}",
         summary=f"'{name}' can lose {short_amount} in a crash (RPO {rpo})",
         exposure=lost / allowed if allowed and not loss.is_total else None,
@@ -233,17 +239,18 @@ def _crash_loss_finding(
         formula="lost in a crash > RPO",
         clears=tuple(_persistence_clears(component, loss, allowed, analyses)),
         remedy=_persistence_remedy(component, loss, allowed),
-        unstated="" if loss.said else f"settings.{loss.key}",
+        unstated="" if is_declared else f"settings.{loss.key}",
     )
 
 
 def _persistence_remedy(component: Component, loss: CrashLoss, allowed: float) -> Remedy:
     if loss.key == IN_MEMORY or loss.managed:
         return _replica_remedy(component)
+    current_fsync_policy = loss.how
     values = {"appendonly": "yes"}
     if allowed < SYNCED["everysec"]:
         values["appendfsync"] = "always"
-    elif loss.how or named_setting(component, "appendfsync"):
+    elif current_fsync_policy or named_setting(component, "appendfsync"):
         values["appendfsync"] = "everysec"
     advice = "Write an append-only file (AOF) to a persistent disk: " + set_settings(component, values)
     if stated(component.spec, "durability.acknowledged_after") == "memory":
@@ -265,21 +272,26 @@ def _replica_remedy(component: Component) -> Remedy:
 
 def _describe_persistence(loss: CrashLoss) -> str:
     """Return the clause that says which persistence setting causes the loss."""
+    is_declared = loss.said
+    fsync_policy = loss.how
     if loss.key == IN_MEMORY:
         return "the service keeps data in memory only"
+    default_note = "" if is_declared else " by default"
     if loss.is_total and loss.managed:
-        return f"persistence is off{'' if loss.said else ' by default'}"
+        return f"persistence is off{default_note}"
     if loss.is_total:
         return "neither `appendonly` nor `save` writes anything to disk"
-    if loss.how:
-        return f"`appendfsync` is {loss.how}{'' if loss.said else ' by default'}"
+    if fsync_policy:
+        return f"`appendfsync` is {fsync_policy}{default_note}"
     longest = f" to {show(loss.most, 's')}" if loss.most > loss.least else ""
-    return f"{'' if loss.said else 'by default '}it saves a snapshot only every {show(loss.least, 's')}{longest}"
+    return f"{'' if is_declared else 'by default '}it saves a snapshot only every {show(loss.least, 's')}{longest}"
 
 
 def _persistence_clears(component: Component, loss: CrashLoss, allowed: float, analyses: Analyses) -> Iterator[Clear]:
     """Yield the `appendfsync` or `appendonly` setting that would meet the RPO."""
-    if not loss.said or loss.managed or loss.key == IN_MEMORY:
+    uses_defaults = not loss.said
+    provider_decides = loss.managed or loss.key == IN_MEMORY
+    if uses_defaults or provider_decides:
         return
     if loss.key == "appendfsync":
         sync_policy = "everysec" if allowed >= SYNCED["everysec"] else "always"

@@ -158,16 +158,21 @@ def _advise_replication(store: Component) -> Remedy:
     """Return the advice for a datastore that has several nodes, but only one replica of its data."""
     name = store.label
     replication = replication_of(store)
+    # Fall back to the general advice wherever raising a replica count is not known to be enough.
     if replication.copies_field == "replication.mode" or advise_without_replication(store) or is_unverified(store):
         return advise_redundancy(store)
     shards = replication.shards or stated(store.spec, "nodes")
     if shards and mode_of(store) == "cluster" and possible_shard_count(store, shards) > shards:
+        # The cluster has fewer shards than it needs to elect a new primary.
         return _advice_for_majority(store).fix
+
     copies = 3 if topology_of(store) is Topology.LEADERLESS else fewest_to_lose_one(store)
     failover: Remedy = ""
     lacks_failover = not provider_fails_over(store) and stated(store.spec, "failover") in (None, NONE)
     if copies == 2 and lacks_failover and needs_failover(store):
         failover = ", and enable automatic failover (" + quoted_edit(AUTOMATIC_FAILOVER, store) + ")"
+
+    # The replica count follows either from the nodes per shard, or from `replication.factor`.
     if replication.copies_field == "nodes" and (shards := replication.shards):
         nodes = copies * shards
         remedy = (
@@ -193,9 +198,9 @@ def _advise_spare_copy(store: Component, awaited: AwaitedCopies) -> Remedy:
     fields = []
     if arbiters_of(store):
         text = f"Replace each arbiter of '{store.label}' with a data-bearing member"
-    elif awaited.is_assumed:
+    elif awaited.is_assumed:  # a failover manager might drop a lost standby
         text = f"Run two standbys of '{store.label}', and {wait_for_either_standby(store)}"
-    elif awaited.among is not None:
+    elif awaited.among is not None:  # the setting names the standbys that count
         text += f", and list all standbys in `{awaited.setting}`"
         fields.append(f'settings: {{{awaited.setting}: "ANY {awaited.count - 1} (*)"}}')
     if awaited.count == 2 and stated(store.spec, "replication.mode") == "sync":  # which would wait for both standbys

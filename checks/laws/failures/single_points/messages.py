@@ -253,10 +253,15 @@ def _outage_in_words(point: SinglePoint) -> str:
 
 
 def _with_missed_lag(finding: Finding, loss: StopsFlows) -> Finding:
-    """Add a note to the finding if recovery takes longer than a consumer's lag limit."""
+    """Add a note to the finding if recovery takes longer than a consumer's lag limit.
+
+    A finding that is certain to exceed the error budget anyway is left as it is.
+    """
     lag = loss.missed_lag
     failure = loss.point.failure
-    if lag is None or failure is None or surely_exceeds_budget(loss):
+    if lag is None or failure is None:
+        return finding
+    if surely_exceeds_budget(loss):
         return finding
     if finding.severity == ERROR:  # the declared recovery time exceeds the limit, whatever the failure rate
         traits = tuple(trait for trait in finding.traits if trait is not Trait.ASSUMED_DEFAULT)
@@ -269,8 +274,10 @@ def _with_missed_lag(finding: Finding, loss: StopsFlows) -> Finding:
 
 
 def _wait_in_words(failure: Failure, lag: AllowedLag) -> str:
+    """Return the sentence that says that messages wait for the recovery longer than the allowed lag."""
     wait = show(failure.recovery, "s") + ("" if failure.has_stated_recovery else " (assumed)")
-    return upper_first(TOO_LATE.shortfall(wait=wait, field=lag.field, allowed=show(lag.seconds, "s")).reason)
+    shortfall = TOO_LATE.shortfall(wait=wait, field=lag.field, allowed=show(lag.seconds, "s"))
+    return upper_first(shortfall.reason)
 
 
 def _delayed_work_finding(loss: DelaysWork, severity: Severity) -> Finding:
@@ -333,7 +340,10 @@ def _paused_work_finding(loss: PausesWork, severity: Severity) -> Finding:
 def _delayed_by_zone_finding(loss: DelaysWork, zone: Domain, severity: Severity) -> Finding:
     component = loss.component
     lag = loss.missed_lag
-    remedy = remedy_for_zone(SinglePoint(zone, component, (component,), "replicas", (), loss.failure))
+    point = SinglePoint(
+        element=zone, place=component, components=(component,), cause="replicas", hits=(), failure=loss.failure
+    )
+    remedy = remedy_for_zone(point)
     return Finding(
         at=component,
         field=remedy.field,
@@ -373,12 +383,15 @@ def assumptions_of(lost_quorum: SinglePoint) -> str:
 
 def _assumptions_of_instance(point: SinglePoint) -> str:
     """Return what a finding about a lost instance assumes about failure rates, standbys and voters, or ""."""
-    awaited = copies_that_writes_need(point.place)
-    if awaited is not None and awaited.is_assumed:
+    replicas_awaited_by_writes = copies_that_writes_need(point.place)
+    if replicas_awaited_by_writes is not None and replicas_awaited_by_writes.is_assumed:
         no_manager = f"no failover manager drops a lost standby. If one does, set `settings: {{{STRICT_MODE}: false}}`"
         return "; ".join(filter(None, (guess_in_words(point), no_manager)))
     loses_quorum = weakness_of(point.place) in (Weakness.NO_MAJORITY, Weakness.NO_SPARE_MEMBER)
-    return assumptions_of(point) if loses_quorum and assumed_voters(point.place) == 2 else guess_in_words(point)
+    if loses_quorum and assumed_voters(point.place) == 2:
+        # Two voters have no majority after one loss, so the assumed count matters too.
+        return assumptions_of(point)
+    return guess_in_words(point)
 
 
 def guess_in_words(point: SinglePoint) -> str:
@@ -397,9 +410,15 @@ def guess_in_words(point: SinglePoint) -> str:
 def _default_recovery_assumption(point: SinglePoint, bridged_seconds: float = 0.0) -> tuple[str, ...]:
     """Return a note that the message's recovery time is a default, unless another assumption already says so."""
     failure = point.failure
-    if failure is None or failure.has_stated_recovery or not words_of_spending(point):
+    if failure is None or failure.has_stated_recovery:
         return ()
-    if guess_behind(point) is Guess.RATE_AND_RECOVERY or (failure.summed and exceeds_budget(point)):
+    message_mentions_downtime = bool(words_of_spending(point))
+    if not message_mentions_downtime:
+        return ()
+    if guess_behind(point) is Guess.RATE_AND_RECOVERY:
+        return ()
+    follows_from_availability = failure.summed
+    if follows_from_availability and exceeds_budget(point):
         return ()
     return (f"a typical recovery time of {show(failure.recovery + bridged_seconds, 's')}",)
 
@@ -500,9 +519,11 @@ def _sole_provider_finding(loss: SoleProvider, severity: Severity) -> Finding:
 
 def _fits_error_budget(loss: SoleProvider) -> bool:
     """Return whether the provider's availability is known and leaves room in the budget, so nothing is left to do."""
-    if loss.limit is not None:
-        return loss.limit.exposure < 1
-    return loss.point is not None and availability_bound(loss.provider) is not None
+    effect_on_slo = loss.limit
+    if effect_on_slo is not None:
+        return effect_on_slo.exposure < 1
+    is_needed_by_requests = loss.point is not None
+    return is_needed_by_requests and availability_bound(loss.provider) is not None
 
 
 def _replace_provider(provider: Component, point: SinglePoint) -> Remedy:

@@ -55,7 +55,10 @@ def _quoted_hits(hits: Sequence[Hit], point: SinglePoint) -> str:
 
 
 def name_hits(point: SinglePoint) -> str:
-    """Return "the 'buy' flow", or only the quoted names if one of them is an entry."""
+    """Return the affected flows, such as "the 'buy' flow".
+
+    If one of them stands for all requests to a component, return only the quoted names, such as "'buy' and 'api'".
+    """
     if any(map(_is_whole_entry, point.hits)):
         return _quoted_hits(point.hits, point)
     return name_flows([_name_of_hit(hit, point) for hit in point.hits], NAMED)
@@ -66,6 +69,8 @@ def effect_of(point: SinglePoint) -> str:
     names = name_hits(point)
     if not all(map(_is_whole_entry, point.hits)):
         return f"takes down {names}"
+
+    # No named flow is affected, only entry components. Those are either lost themselves or depend on what is.
     lost = set(point.components)
     hits_at_other_entries = [hit for hit in point.hits if hit.entry not in lost]
     if not hits_at_other_entries:
@@ -128,7 +133,8 @@ def evidence_of(point: SinglePoint) -> tuple[Evidence, ...]:
     if failure is None:
         return tuple(rows)
     worst = point.worst
-    if not failure.summed:
+    only_availability_is_known = failure.summed
+    if not only_availability_is_known:
         rows.append(Evidence("failures a year", failure.per_year))
         rows.append(Evidence("recovery", failure.recovery, "s"))
     rows.append(Evidence("basis", failure.basis))

@@ -106,10 +106,15 @@ def _needs_three_zones(component: Component) -> bool:
     """Return whether the component, or one of its topics, relies on a quorum that two zones cannot protect."""
     count = least_instances(component)
     has_two_nodes = isinstance(count, Known) and count.value == 2  # any third voter runs elsewhere
+    # A technology whose redundant setup has more than two nodes uses a quorum.
     if states_technology(component) and setup_of(component).count > 2:
         return not has_two_nodes
     parts = (component, *component.topics.values()) if isinstance(component, Broker) else (component,)
-    return any(isinstance(size, Known) and size.value.needed > 1 for size in map(redundancy, parts))
+    for part in parts:
+        members = redundancy(part)
+        if isinstance(members, Known) and members.value.needed > 1:
+            return True
+    return False
 
 
 def _odd_member_note(cluster: Component) -> Remedy:
@@ -169,8 +174,17 @@ def _changes_for_zone(component: Component) -> list[Remedy]:
     if has_one_instance(component):
         second = (f"{least_count_field(component)}: 2", *zones_to_state(component, 2))
         return ["Run a second instance of {names} in another zone" + in_brackets(second, component) + "."]
+    return _spread_and_failover_changes(component)
+
+
+def _spread_and_failover_changes(component: Component) -> list[Remedy]:
+    """Return instructions to spread several instances over enough zones, and to let a leader fail over between them.
+
+    The component is known not to survive the loss of a zone. `{names}` is left to fill in.
+    """
     is_spread = len(zones(component)) > 1
     changes: list[Remedy] = []
+    # If it is already spread and has no leader to lose, one zone must hold too many of its members.
     is_spread_without_leader = is_spread and not _has_leader(component)
     if is_spread_without_leader or (_needs_three_zones(component) and len(zones(component)) < 3):
         placement = in_zones(component, 3)
@@ -178,6 +192,7 @@ def _changes_for_zone(component: Component) -> list[Remedy]:
         changes.append(spread + _odd_member_note(component))
     elif not is_spread:
         changes.append("Spread {names} across at least 2 zones" + in_zones(component, 2) + ".")
+
     scope = stated(component.spec, "failover.scope")
     covers_zone = scope in ("zone", "region", "provider") or (scope is None and provider_fails_over(component))
     if _has_leader(component) and (is_spread or not covers_zone):
@@ -254,8 +269,11 @@ def _leave_the_host(point: SinglePoint, host: str, severity: Severity) -> Remedy
     """Return the advice for components that all run on one host."""
     stores = [component for component in point.components if keeps_data(component)]
     if any(component.has_imported("domains.host") for component in point.components):
-        replication = _replicate_over_three_hosts(_split_by_replication(stores)[0], host)
+        # The change belongs in the deployment files, so keep only the precautions of the manifest edits.
+        replicable, _ = _split_by_replication(stores)
+        replication = _replicate_over_three_hosts(replicable, host)
         return only_precautions(*replication) + _run_in_second_place(point, "on another host")
+
     stateless = [component for component in point.components if component not in stores]
     steps: list[Remedy] = []
     if stateless:

@@ -38,7 +38,8 @@ class Guess(Enum):
 
 
 def exceeds_budget(point: SinglePoint) -> bool:
-    return not point.draft and point.is_over_budget
+    stops_flow_with_slo = not point.draft
+    return stops_flow_with_slo and point.is_over_budget
 
 
 def guess_behind(point: SinglePoint) -> Guess | None:
@@ -46,7 +47,12 @@ def guess_behind(point: SinglePoint) -> Guess | None:
     if all(map(may_be_bypassed, point.components)):
         return Guess.CACHE_IS_NEEDED
     failure = point.failure
-    if failure is None or failure.summed or failure.has_stated_rate or not exceeds_budget(point):
+    if failure is None:
+        return None
+    follows_from_availability = failure.summed
+    if follows_from_availability or failure.has_stated_rate:
+        return None
+    if not exceeds_budget(point):
         return None
     if not failure.has_stated_recovery:
         return Guess.RATE_AND_RECOVERY
@@ -60,6 +66,7 @@ def guess_behind(point: SinglePoint) -> Guess | None:
 
 
 def _point_of(loss: Loss) -> SinglePoint | None:
+    """Return the single point of failure behind the loss, or None for the kinds of loss that record none."""
     return None if isinstance(loss, Unreached | DelaysWork | LosesMessages | PausesWork | DespiteCopies) else loss.point
 
 
@@ -68,7 +75,10 @@ def _is_provider_without_fallback(loss: Loss) -> bool:
     # LAW102 and LAW103 grade a provider whose availability is declared.
     if not isinstance(loss, SoleProvider) or loss.limit is not None or loss.point is None:
         return False
-    if not any(hit.budget and not exceeds(BEYOND_ONE_PROVIDER, hit.budget.availability) for hit in loss.point.hits):
+    has_strict_slo = any(
+        hit.budget and not exceeds(BEYOND_ONE_PROVIDER, hit.budget.availability) for hit in loss.point.hits
+    )
+    if not has_strict_slo:
         return False  # most sound systems need a provider that nothing replaces
     if loss.user is None:
         return bool(stated(loss.provider.spec, "failover") == NONE)
@@ -89,18 +99,18 @@ def surely_exceeds_budget(loss: Loss) -> bool:
 
 
 def _surely_misses_lag(loss: Loss) -> bool:
-    """Return whether a declared recovery time exceeds a consumer's lag limit."""
+    """Return whether a consumer's lag limit is missed because of a declared, unusually slow recovery."""
     if isinstance(loss, DelaysWork):
-        return loss.failure.has_stated_recovery and not loss.failure.shown
-    if not isinstance(loss, StopsFlows) or loss.missed_lag is None:
+        failure = loss.failure
+    elif isinstance(loss, StopsFlows) and loss.missed_lag is not None and loss.point.failure is not None:
+        failure = loss.point.failure
+        lost = loss.point.element
+        if isinstance(lost, Domain) and lost.kind == "zone":
+            return False  # zone outages are too rare to count
+    else:
         return False
-    failure = loss.point.failure
-    if failure is None:
-        return False
-    lost = loss.point.element
-    if isinstance(lost, Domain) and lost.kind == "zone":
-        return False  # zone outages are too rare to count
-    return failure.has_stated_recovery and not failure.shown
+    is_as_fast_as_default = failure.shown
+    return failure.has_stated_recovery and not is_as_fast_as_default
 
 
 def _may_miss_slo(loss: Loss) -> bool:
@@ -114,9 +124,12 @@ def _has_no_objective(loss: Loss) -> bool:
     if isinstance(loss, DespiteCopies):
         return not loss.matters
     if isinstance(loss, LosesMessages):
-        return loss.cause is None
+        return loss.cause is None  # nothing is known to need the messages
     point = _point_of(loss)
-    return point is not None and point.draft and not point.critical
+    if point is None:
+        return False
+    stops_no_flow_with_slo = point.draft
+    return stops_no_flow_with_slo and not point.critical
 
 
 def _only_pauses_work(loss: Loss) -> bool:
@@ -154,7 +167,10 @@ def _has_unused_nodes(loss: Loss) -> bool:
 def _recovers_quickly(loss: Loss) -> bool:
     """Return whether declared or measured outages are shorter than the default, and no SLO is at risk."""
     point = _point_of(loss)
-    if point is None or point.failure is None or not point.failure.shown:
+    if point is None or point.failure is None:
+        return False
+    is_as_fast_as_default = point.failure.shown
+    if not is_as_fast_as_default:
         return False
     return _is_minor(loss) or _has_no_objective(loss)
 
@@ -225,7 +241,9 @@ def is_reported(point: SinglePoint) -> bool:
     if isinstance(point.element, Domain) and point.element.kind in SOFTWARE and point.cause == "replicas":
         return False  # all replicas of a component run one image, and get its updates
     if _is_usual_wide_loss(point):
-        return not point.planned and (point.critical or not point.draft)
+        has_recovery_plan = point.planned
+        stops_flow_with_slo = not point.draft
+        return not has_recovery_plan and (point.critical or stops_flow_with_slo)
     return True
 
 
@@ -245,4 +263,5 @@ def _is_usual_wide_loss(point: SinglePoint) -> bool:
     if point.cause == "alternatives":
         return not all(isinstance(lost, External) for lost in point.components)
     # Nobody expects a failover between the sites of one provider to survive that provider.
-    return point.cause != "rescuer" or point.element.kind == "provider"
+    loses_failover_target = point.cause == "rescuer"
+    return not loses_failover_target or point.element.kind == "provider"
