@@ -37,13 +37,17 @@ def state_dumps(draft: Draft, repositories: Sequence[Repository]) -> None:
         jobs = [words for repository in repositories for words in _dump_commands(tools, repository)]
         stores_per_job = [{store.name for store in stores if _is_named_by_words(store.name, words)} for words in jobs]
         for store in stores:
-            if store.name in without_backup and any(store.name in names or not names for names in stores_per_job):
+            if store.name not in without_backup:
+                continue
+            may_be_dumped = any(store.name in names or not names for names in stores_per_job)
+            if may_be_dumped:
                 store.retract("backup")
                 origin = without_backup[store.name].origin.noted("a job in the repository takes dumps")
                 store.state("backup.point_in_time", "none", origin)
 
 
 def _engines_of(store: Component) -> set[str]:
+    """Return the store's technology and `mode` (the engine of a managed database), unversioned. MariaDB is MySQL."""
     return {str(store.stated(field)).partition("@")[0].replace("mariadb", "mysql") for field in ("mode", "technology")}
 
 

@@ -46,14 +46,17 @@ def _failure_settings(function: Resource, cloud: Cloud) -> list[Value]:
 
 
 def _why_unused(function: Resource, cloud: Cloud) -> str | None:
-    """Return why a function's dead letter settings have no effect: "polled" or "not-asynchronous".
+    """Return why a function's dead letter settings, which only apply to asynchronous invocations, have no effect.
 
-    Returns None if something may invoke the function asynchronously, or if no trigger is known.
+    The reason is "polled" if Lambda polls a queue or stream that has no dead letter destination of its own, and
+    otherwise "not-asynchronous". Return None if something may invoke the function asynchronously, or if no trigger is
+    known.
     """
     users: list[Resource] = []
     for function_or_alias in (function, *cloud.attached(function, *_ALIASES)):
         users += cloud.users_of(function_or_alias)
     sam_events = [(event.get("Type").text(), event.get("Properties")) for event in function.get("Events").values()]
+
     if any(map(_may_send_events, users)):
         return None
     if any(kind not in (*POLLED_EVENTS, "Api", "HttpApi") for kind, _ in sam_events):
@@ -61,6 +64,7 @@ def _why_unused(function: Resource, cloud: Cloud) -> str | None:
     for (_, target), gateway_waits in cloud.awaited.items():
         if target is function.component and not gateway_waits:
             return None
+
     mappings = [user.body for user in users if user.type == _MAPPING]
     mappings += (properties for kind, properties in sam_events if kind in POLLED_EVENTS)
     if any(_has_no_dead_letters(mapping, cloud) for mapping in mappings):
@@ -79,9 +83,12 @@ def _may_send_events(user: Resource) -> bool:
 def _has_no_dead_letters(mapping: Value, cloud: Cloud) -> bool:
     """Return whether the source of an event source mapping certainly has no destination for failed messages."""
     # For a stream it is set on the mapping, for a queue on the queue.
-    if mapping.get("starting_position").text():
+    is_stream = bool(mapping.get("starting_position").text())
+    if is_stream:
         return not mapping.at("destination_config", "on_failure")
     queue = cloud.single(mapping.get("event_source_arn", "Queue"), "aws_sqs_queue")
-    if queue is None or queue.scope in cloud.hidden_sources:
+    if queue is None:
+        return False
+    if queue.scope in cloud.hidden_sources:  # a redrive policy for an unknown queue may be for this one
         return False
     return queue.is_unset("redrive_policy") and not cloud.attached(queue, "aws_sqs_queue_redrive_policy")

@@ -59,9 +59,29 @@ def prepare(cloud: Cloud) -> None:
 
 def _merge_balanced_instances(cloud: Cloud) -> None:
     """Merge the EC2 instances behind one balancer into one resource, because they do the same work."""
+    for instances in _instances_by_balancer(cloud).values():
+        # One of them may have been joined to others already, behind another port of the balancer.
+        current = (cloud.follow(id) for id in instances)
+        distinct = {instance.id: instance for instance in current if instance is not None}
+        first, *others = distinct.values()
+        for other in others:
+            first.others += [other.body, *other.others]
+            cloud.stand_for(other.id, first.id)
+            # A resource with a count of 0 doesn't get its own component.
+            other.count = 0
+            first.is_counted &= other.is_counted
+        if others:
+            labels = [first.label, *(other.label for other in others)]
+            # For example, `web-01` and `web-02` become `web`.
+            first.label = common_prefix(labels).rstrip("-_.0") or first.label
+
+
+def _instances_by_balancer(cloud: Cloud) -> dict[str, dict[str, Resource]]:
+    """Return the EC2 instances of each target group or classic balancer. Both levels are keyed by resource ID."""
     instances_by_balancer: dict[str, dict[str, Resource]] = {}
     for type, balancer_key, targets_key in _MEMBERSHIPS:
         for resource in cloud.of(type):
+            # An attachment names its balancer under `balancer_key`. Without that key, the resource is the balancer.
             balancer = (
                 cloud.single(resource.get(balancer_key), "aws_lb_target_group", "aws_elb") if balancer_key else resource
             )
@@ -71,18 +91,7 @@ def _merge_balanced_instances(cloud: Cloud) -> None:
             for reference in references:
                 for instance in cloud.reached(reference, "aws_instance"):
                     instances_by_balancer.setdefault(balancer.id, {})[instance.id] = instance
-    for instances in instances_by_balancer.values():
-        # One of them may have been joined to others already, behind another port of the balancer.
-        first, *others = {merged.id: merged for id in instances if (merged := cloud.follow(id)) is not None}.values()
-        for other in others:
-            first.others += [other.body, *other.others]
-            cloud.stand_for(other.id, first.id)
-            # A resource with a count of 0 doesn't get its own component.
-            other.count = 0
-            first.is_counted &= other.is_counted
-        if others:
-            labels = [first.label, *(other.label for other in others)]
-            first.label = common_prefix(labels).rstrip("-_.0") or first.label
+    return instances_by_balancer
 
 
 _MEMBERSHIPS = (
@@ -118,12 +127,12 @@ def _forwarded_groups(listener: Resource, cloud: Cloud) -> list[Resource]:
 def _state_balancer(resource: Resource, component: Component, cloud: Cloud) -> None:
     """Set the technology (ALB or NLB), idle timeout and zones of a load balancer."""
     kind = resource.get("load_balancer_type", "type")
-    technology = {"network": "nlb", "gateway": "", "application": "alb"}.get(kind.text() or "application")
-    component.state(
-        "technology", None if kind.is_hidden else technology or None, kind.origin if kind else resource.origin
-    )
+    technology = {"network": "nlb", "application": "alb"}.get(kind.text() or "application")
+    component.state("technology", None if kind.is_hidden else technology, kind.origin if kind else resource.origin)
+
     attributes = _attributes(resource, "load_balancer_attributes")
     state_seconds(component, "idle_timeout", resource.get("idle_timeout") or attributes["idle_timeout.timeout_seconds"])
+
     subnets = resource.get("subnets")
     state_subnet_zones(component, subnets, cloud)
     subnet_list = subnets if subnets else resource.get("subnet_mapping", "subnet_mappings")
@@ -261,6 +270,7 @@ def _route_gateway(resource: Resource, cloud: Cloud, draft: Draft) -> None:
         for method in (method for path in paths.values() for method in path.values()):
             if integration := method.get("x-amazon-apigateway-integration"):
                 _route_integration(resource, integration, integration.origin, cloud)
+        # Without paths that refer to resources, fall back to every component that the value mentions.
         if not paths.targets():
             for target, _ in cloud.components(value):
                 if not _is_authorizer(target, resource):
@@ -270,6 +280,14 @@ def _route_gateway(resource: Resource, cloud: Cloud, draft: Draft) -> None:
 def relate_authorizers(cloud: Cloud) -> None:
     """Let each gateway or balancer depend on the function or user pool that authorizes its requests."""
     # The gateway asks its authorizer before it passes a request on. Clients do not call the authorizer.
+    for network, value in _auth_settings(cloud):
+        for authorizer in cloud.reached(value, "aws_lambda_function", "aws_cognito_user_pool"):
+            if network is not None and network.component is not None and authorizer.component is not None:
+                network.component.depend(authorizer.component.name, value.origin.noted("it authorizes requests"))
+
+
+def _auth_settings(cloud: Cloud) -> list[tuple[Resource | None, Value]]:
+    """Return each setting that may name an authorizer, paired with its gateway or balancer (None if unknown)."""
     auth_settings = [
         (cloud.follow(listener.id), _listener_actions(listener)) for listener in cloud.of("aws_lb_listener")
     ]
@@ -277,14 +295,12 @@ def relate_authorizers(cloud: Cloud) -> None:
     auth_settings += [(cloud.single(config.get("rest_api_id", "api_id")), config.body) for config in authorizers]
     for api in cloud.of("aws_api_gateway_rest_api", "aws_apigatewayv2_api", "aws_appsync_graphql_api"):
         auth_settings += [(api, api.get(name)) for name in ("auth", "user_pool_config", "lambda_authorizer_config")]
+        # The OpenAPI definition is inline, or was read from a file into `others`.
         for definition in (api.get("body", "definition_body").embedded(), *api.others):
             auth_settings.append(
                 (api, definition.get("securityDefinitions") or definition.at("components", "securitySchemes"))
             )
-    for network, value in auth_settings:
-        for authorizer in cloud.reached(value, "aws_lambda_function", "aws_cognito_user_pool"):
-            if network is not None and network.component is not None and authorizer.component is not None:
-                network.component.depend(authorizer.component.name, value.origin.noted("it authorizes requests"))
+    return auth_settings
 
 
 def _is_authorizer(resource: Resource, api: Resource) -> bool:
@@ -356,18 +372,19 @@ def _add_to_target_group(target: Resource, group: Resource, origin: Origin, clou
     cloud.lead(group, target, origin)
     if target.component is None or target.component.section != "services":
         return
+
     probe = group.at("health_check")
     # CloudFormation puts the health check's settings directly on the target group.
     if not probe and group.get("health_check_interval_seconds", "health_check_timeout_seconds", "health_check_path"):
         probe = group.body
     if probe:
-        _state_health_check(
-            target.component, probe, group.get("health_check").origin if group.get("health_check") else group.origin
-        )
+        probe_origin = (group.get("health_check") or group).origin
+        _state_health_check(target.component, probe, probe_origin)
     path = probe.get("path", "health_check_path")
     # Probe depth only matters on ECS, which replaces every failing task. A load balancer alone fails open.
     if (text := path.text()) and target.type == "aws_ecs_service":
         state_probe_depth(target.component.item("health_check", "balancer", path.origin), [(text, path.origin)])
+
     drain = group.get("deregistration_delay")
     drain = drain or _attributes(group, "target_group_attributes")["deregistration_delay.timeout_seconds"]
     # ECS only stops a task after its target has drained, so its drain time comes from `stopTimeout` instead.
@@ -394,7 +411,8 @@ def route_by_modules(cloud: Cloud) -> None:
         targets = []
         if network.type == "aws_lb":
             targets = [resource for resource in resources if resource.type == "aws_lb_target_group"]
-        targets += [offered for offered in map(cloud.follow, network.offered) if offered]
+        passed_to_module = (cloud.follow(id) for id in network.offered)
+        targets += [resource for resource in passed_to_module if resource]
         for target in targets:
             cloud.lead(network, target, network.origin.noted("inferred from its module"))
 
@@ -404,7 +422,20 @@ def open_to_clients(cloud: Cloud, draft: Draft) -> None:
 
     An internal network gets dependencies on its targets instead.
     """
-    routed_ids = {lead.to for leads in cloud.leads.values() for lead in leads}
+    _open_networks(cloud, draft)
+    for function in cloud.of("aws_lambda_function"):
+        for url in cloud.attached(function, "aws_lambda_function_url"):
+            if function.component is not None and url.get("authorization_type", "auth_type").text() == "NONE":
+                _add_client_call(function.component, url.origin, through=(), draft=draft)
+    _record_entries_behind_unseen_balancers(cloud, draft)
+    for service, origin in public_services(cloud):
+        if service.component is not None:
+            _add_client_call(service.component, origin, through=(), draft=draft)
+
+
+def _open_networks(cloud: Cloud, draft: Draft) -> None:
+    """Add client calls through each outermost public network. An internal one depends on the targets it waits for."""
+    ids_behind_a_network = {lead.to for leads in cloud.leads.values() for lead in leads}
     for network in cloud:
         if network.component is None or network.id not in cloud.leads or network.component.section != "networks":
             continue
@@ -412,12 +443,12 @@ def open_to_clients(cloud: Cloud, draft: Draft) -> None:
             for target, origin, _ in _routes_from(network, cloud, ()):
                 if cloud.awaited.get((network.component, target), True):
                     network.component.depend(target.name, origin)
-        elif network.id not in routed_ids:
+        elif network.id not in ids_behind_a_network:
             _open_routes(network, cloud, draft)
-    for function in cloud.of("aws_lambda_function"):
-        for url in cloud.attached(function, "aws_lambda_function_url"):
-            if function.component is not None and url.get("authorization_type", "auth_type").text() == "NONE":
-                _add_client_call(function.component, url.origin, (), draft)
+
+
+def _record_entries_behind_unseen_balancers(cloud: Cloud, draft: Draft) -> None:
+    """Record each ECS service whose load balancer isn't in these files as an entry point, unless it is a standby."""
     for service in cloud.of("aws_ecs_service"):
         balancing = service.get("load_balancer", "load_balancers").block()
         if service.component is not None and balancing.get("target_group_arn") and not _has_balancer(service, cloud):
@@ -426,9 +457,6 @@ def open_to_clients(cloud: Cloud, draft: Draft) -> None:
             draft.entries.setdefault(
                 service.component.name, balancing.origin.noted("its load balancer is defined elsewhere")
             )
-    for service, origin in public_services(cloud):
-        if service.component is not None:
-            _add_client_call(service.component, origin, (), draft)
 
 
 def _open_routes(network: Resource, cloud: Cloud, draft: Draft) -> None:
@@ -436,23 +464,27 @@ def _open_routes(network: Resource, cloud: Cloud, draft: Draft) -> None:
     routes = list(_routes_from(network, cloud, ()))
     has_services = any(target.section == "services" for target, _, _ in routes)
     for target, origin, through in routes:
+        last_network = through[-1]
         if has_services and target.section == "brokers":
             # One route writes to a queue. The requests of the other routes do not need it.
-            through[-1].depend(target.name, origin, required=False)
+            last_network.depend(target.name, origin, required=False)
         else:
-            _add_client_call(target, origin, through, draft, waits=cloud.awaited.get((through[-1], target), True))
+            waits = cloud.awaited.get((last_network, target), True)
+            _add_client_call(target, origin, through, draft, waits=waits)
 
 
 def _is_standby(service: Resource, group: Value, cloud: Cloud) -> bool:
     """Return whether an ECS service gets no traffic while another with the same images does, as in blue-green."""
     listeners = cloud.of("aws_lb_listener", "aws_lb_listener_rule")
-    forwarded_ids = {target.id for listener in listeners for target in _forwarded_groups(listener, cloud)}
-    own_ids = {target.id for target in cloud.reached(group, "aws_lb_target_group")}
-    if not own_ids or own_ids & forwarded_ids:
+    groups_with_traffic = {target.id for listener in listeners for target in _forwarded_groups(listener, cloud)}
+    own_groups = {target.id for target in cloud.reached(group, "aws_lb_target_group")}
+    if not own_groups or own_groups & groups_with_traffic:
         return False
-    others = (other for other in cloud.of("aws_ecs_service") if not forwarded_ids.isdisjoint(other.body.targets()))
+    services_with_traffic = (
+        other for other in cloud.of("aws_ecs_service") if not groups_with_traffic.isdisjoint(other.body.targets())
+    )
     images = _images_of(service, cloud)
-    return any(_images_of(other, cloud) == images for other in others)
+    return any(_images_of(other, cloud) == images for other in services_with_traffic)
 
 
 def _images_of(service: Resource, cloud: Cloud) -> set[str]:
@@ -478,17 +510,22 @@ def _add_client_call(
         if through and target is not through[-1]:
             through[-1].depend(target.name, origin)
         return
-    known = draft.find(CLIENTS)
-    name = CLIENTS if known is None or known.section == "clients" else f"{CLIENTS}-clients"
+
+    namesake = draft.find(CLIENTS)
+    name = CLIENTS if namesake is None or namesake.section == "clients" else f"{CLIENTS}-clients"
     clients = draft.component("clients", name, origin)
     if not clients.stated("description"):
         clients.state("description", "whatever calls from outside", origin)
-    names = [network.name for network in through]
+
+    network_names = [network.name for network in through]
     if not clients.holds("calls", target.name):
-        clients.call(target.name, origin, through=names or None, async_=not waits or None)
-    elif names and names != clients.call(target.name, origin).stated("through"):
-        message = f"clients also reach '{target.name}' through {listed_names(names)}, but only one route was imported"
-        draft.note(message, origin, kind="several-entries", subjects=[target.name, *names])
+        is_async = None if waits else True  # None leaves the field unset
+        clients.call(target.name, origin, through=network_names or None, async_=is_async)
+    elif network_names and network_names != clients.call(target.name, origin).stated("through"):
+        message = (
+            f"clients also reach '{target.name}' through {listed_names(network_names)}, but only one route was imported"
+        )
+        draft.note(message, origin, kind="several-entries", subjects=[target.name, *network_names])
 
 
 def _routes_from(
@@ -500,14 +537,17 @@ def _routes_from(
     """
     component = network.component
     through = (*before, component) if component is not None and component.section == "networks" else before
-    for lead in cloud.leads.get(network.id, ()):
-        target = cloud.follow(lead.to)
+    for hop in cloud.leads.get(network.id, ()):
+        target = cloud.follow(hop.to)
         if target is None or target.component in through:
             continue
-        if target.component is not None and (target.component.section != "networks" or target.id not in cloud.leads):
-            yield target.component, lead.origin, through
+        is_network = target.component is not None and target.component.section == "networks"
+        forwards_further = is_network and target.id in cloud.leads
+        if target.component is not None and not forwards_further:
+            yield target.component, hop.origin, through
         elif len(through) < MAX_HOPS:
-            yield from ((end, lead.origin, path) for end, _, path in _routes_from(target, cloud, through))
+            for final_target, _, networks in _routes_from(target, cloud, through):
+                yield final_target, hop.origin, networks
 
 
 def is_internal(network: Resource) -> bool:

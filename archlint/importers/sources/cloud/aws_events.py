@@ -85,6 +85,11 @@ def bus_of(name: Value, cloud: Cloud, draft: Draft, origin: Origin) -> Resource 
         return bus
     if text.rpartition("/")[2] != "default":
         return None
+    return _default_bus(name, cloud, draft, origin)
+
+
+def _default_bus(name: Value, cloud: Cloud, draft: Draft, origin: Origin) -> Resource:
+    """Return the account's default event bus, which no file declares. The first call adds it to the draft."""
     default_bus = cloud.resource(DEFAULT_BUS)
     if default_bus is None:
         component = draft.component("brokers", DEFAULT_BUS, origin)
@@ -125,27 +130,34 @@ def draft_scheduled_job(
 
     If it starts nothing that is known, add a note instead.
     """
-    reached = [pair for target in targets for pair in cloud.components(_target_reference(target))]
-    tasks = [target for target in targets if target.get("ecs_target", "ecs_parameters").block()]
-    if not reached and not tasks and started is None:
+    triggered = [pair for target in targets for pair in cloud.components(_target_reference(target))]
+    ecs_task_targets = [target for target in targets if target.get("ecs_target", "ecs_parameters").block()]
+    if not triggered and not ecs_task_targets and started is None:
         message = f"ignored the schedule '{label}' because it doesn't trigger a known component"
         draft.note(message, expression.origin, kind="schedule-without-target", subjects=[label], label=label)
         return
+
     origin = expression.origin
-    base_name = as_name(label)  # empty for a credential
-    names = [base_name, as_name(f"{base_name}-schedule"), as_name(f"{scope}-{label}-schedule")]
-    name = next((name for name in names if name and draft.find(name) is None), as_name(f"{base_name}-clock"))
+    name = _free_job_name(label, scope, draft)
     job = draft.component("jobs", name, origin)
     state_schedule(job, expression)
-    cloud.scheduled += ((name, target) for target in tasks)
+    cloud.scheduled += ((name, target) for target in ecs_task_targets)
+
     if started is not None:
         job.call(started.name, origin, async_=True)
-    for target, component in reached:
+    for target, component in triggered:
         if is_topic(target):
             job.item("publishes", topic_of(target), origin)
         elif component.section == "services":
             job.call(component.name, origin, async_=True)
     cloud.run_on_schedule.update(service for service, _ in job.items("calls"))
+
+
+def _free_job_name(label: str, scope: str, draft: Draft) -> str:
+    """Return the schedule's label as a component name, with a suffix and its scope if needed to make it unique."""
+    base_name = as_name(label)  # empty if the label looks like a credential
+    names = [base_name, as_name(f"{base_name}-schedule"), as_name(f"{scope}-{label}-schedule")]
+    return next((name for name in names if name and draft.find(name) is None), as_name(f"{base_name}-clock"))
 
 
 def draft_cron_job(resource: Resource, expression: Value, called: list[Value], cloud: Cloud, draft: Draft) -> None:
@@ -169,7 +181,8 @@ def state_schedule(job: Component, expression: Value) -> None:
     text = expression.text() or ""
     rate = _RATE.fullmatch(text)
     if rate:
-        job.state("every", duration(int(rate[1]) * _SECONDS[rate[2]]), expression.origin)
+        count, unit = rate.groups()
+        job.state("every", duration(int(count) * _SECONDS[unit]), expression.origin)
     elif text.startswith(("cron(", "at(")):
         job.state("at", text.partition("(")[2].removesuffix(")"), expression.origin)
 

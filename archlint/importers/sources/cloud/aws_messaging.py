@@ -59,12 +59,19 @@ def prepare(cloud: Cloud) -> None:
         if queue is not None:
             cloud.attach(queue, policy)
         elif policy.get("queue_url").is_hidden:
+            # The policy's queue is unknown, so any queue in this scope may have it.
             cloud.hidden_sources.add(policy.address.scope)
+    _record_dead_letter_queues(cloud)
+
+
+def _record_dead_letter_queues(cloud: Cloud) -> None:
+    """Record which resources receive dead letters, and the scopes in which a dead letter target is unknown."""
     for resource in cloud:
         for value in filter(None, _dead_letter_targets(resource)):
             cloud.dead_letters.update(id for id in value.targets() if id != resource.id)
             is_hidden = value.is_hidden or value.get("deadLetterTargetArn", "target_arn").is_hidden
-            if is_hidden and not value.targets() and resource.guess is None:  # an unread module names what it is given
+            # Guessed resources don't count, because an unread module only refers to what is passed to it.
+            if is_hidden and not value.targets() and resource.guess is None:
                 cloud.hidden_dead_letters.add(resource.address.scope)
         if resource.get("redrive_allow_policy"):
             cloud.dead_letters.add(resource.id)
@@ -104,6 +111,11 @@ def _state_queue(resource: Resource, component: Component, cloud: Cloud) -> None
         topic.state("ordering", "per-key", fifo.origin)
     elif fifo.flag() is False or resource.is_unset("fifo_queue"):
         component.state("mode", "standard", fifo.origin if fifo else resource.origin)
+    _state_redrive_policy(resource, topic, cloud)
+
+
+def _state_redrive_policy(resource: Resource, topic: Statement, cloud: Cloud) -> None:
+    """Set an SQS queue's dead letter queue, and record if it delivers only once or its delivery limit is unknown."""
     max_receives = max_receive_count(resource, cloud)
     if max_receives is not None and max_receives.integer() == 1:
         # Set it on the topic, because the consumer may be in another repository.
@@ -212,7 +224,7 @@ def _relate_event_source_mapping(resource: Resource, cloud: Cloud, draft: Draft)
 def _draft_unseen_consumer(stream: Resource | None, mapping: Resource, draft: Draft) -> Component | None:
     """Add and return a function for a stream's consumer that other files define; None if the stream is unknown.
 
-    Also returns None for a mapping that is not complete.
+    Also return None if the mapping may have settings that its source omits, as a Terraform plan does.
     """
     # The mapping in these files decides what happens to a record that fails.
     if stream is None or stream.component is None or not mapping.is_complete:
@@ -235,18 +247,14 @@ def consume_by_mapping(
     topics = mapping.get("topics", "queues")
     if source is None or source.component is None:
         if is_stream and not topics:
-            _state_stream_failures(
-                _consume_implied_stream(consumer, consumer.name, None, mapping, draft), mapping, consumer, cloud
+            implied = _consume_implied_stream(
+                consumer, owner=consumer.name, technology=None, mapping=mapping, draft=draft
             )
+            _state_stream_failures(implied, mapping, consumer, cloud)
     elif source.type == "aws_dynamodb_table":
         consumer.depend(source.component.name, mapping.origin.noted("reads its stream"), required=False)
-        _state_polling(
-            _consume_implied_stream(consumer, source.component.name, "dynamodb", mapping, draft),
-            mapping,
-            consumer,
-            source,
-            cloud,
-        )
+        implied = _consume_implied_stream(consumer, source.component.name, "dynamodb", mapping, draft)
+        _state_polling(implied, mapping, consumer, source, cloud)
     else:
         # An empty name stands for the source's only topic.
         for topic in topics.texts() or [""]:
@@ -304,13 +312,17 @@ def _state_stream_failures(item: Statement, mapping: Resource, consumer: Compone
     has_no_destination = mapping.is_complete and not destination
     if (age.integer() or 0) > 0:
         state_setting(consumer, "MaximumRecordAgeInSeconds", age)
+
     # Don't set unlimited deliveries if there is a destination that the draft has no topic for.
     can_set_unlimited = has_no_destination or not mapping.is_complete or any(map(is_topic, cloud.reached(destination)))
-    if (count := retries.integer()) is not None and count >= 0:
+    count = retries.integer()
+    retries_forever = count == -1 or (mapping.is_complete and not retries)  # -1 is Lambda's default
+    if count is not None and count >= 0:
         item.state("max_deliveries", count + 1, retries.origin.noted("including the first attempt"))
-    elif can_set_unlimited and not age.is_hidden and (count == -1 or (mapping.is_complete and not retries)):
+    elif retries_forever and can_set_unlimited and not age.is_hidden:
         origin = retries.origin if retries else mapping.origin.noted("unlimited by default")
         item.state("max_deliveries", "unlimited", origin)
+
     if has_no_destination and item.stated("max_deliveries") is not None:
         item.state("dead_letter", "none", (retries or mapping).origin.without("a destination"))
     _state_destination(item, mapping, cloud)
@@ -348,7 +360,10 @@ def _state_kinesis_concurrency(item: Statement, mapping: Resource, source: Resou
 
 
 def _draft_foreign_source(arn: Value, cloud: Cloud, draft: Draft) -> Resource | None:
-    """Add and return a queue, topic or stream that is known only by its ARN; None if the ARN is of no use."""
+    """Add and return a queue, topic or stream that is known only by its ARN.
+
+    Return None if the ARN has another type, or its name is invalid or taken by a component that is no broker.
+    """
     type_and_name = arn_names(arn.text() or "")
     if type_and_name is None:
         return None
@@ -360,7 +375,10 @@ def _draft_foreign_source(arn: Value, cloud: Cloud, draft: Draft) -> Resource | 
         return None
     component = draft.component("brokers", name, arn.origin)
     component.state("technology", _TECHNOLOGY_BY_TYPE[type], arn.origin)
-    source = Resource(f"foreign:{type}:{name}", type, name, "", Value(arn.part[""], cloud), arn.origin, physical=name)
+    empty_body = Value(arn.part[""], cloud)
+    source = Resource(
+        f"foreign:{type}:{name}", type, label=name, scope="", body=empty_body, origin=arn.origin, physical=name
+    )
     source.component = component
     if type in TOPICS:
         component.topic(name, arn.origin)
@@ -401,13 +419,13 @@ def _state_blocked_delivery(item: Statement, queue: Resource, origin: Origin, cl
     queues_with_policy = [
         cloud.single(name, "aws_sqs_queue") for names in queue_references for name in list(names.blocks()) or [names]
     ]
-    # A policy for a queue that is not known may be for this queue.
-    are_policies_known = queue.is_complete and not cloud.may_hide_alarms and all(queues_with_policy)
+    has_unread_modules = cloud.may_hide_alarms  # such a module may hold policies too
+    # A policy for an unknown queue (None in the list) may be for this queue.
+    are_policies_known = queue.is_complete and not has_unread_modules and all(queues_with_policy)
+    has_separate_policy = any(covered is queue for covered in queues_with_policy)
     if has_managed_key(queue):
         item.state("refused_by", "key", queue.get("kms_master_key_id").origin)
-    elif (
-        are_policies_known and queue.is_unset("policy") and not any(covered is queue for covered in queues_with_policy)
-    ):
+    elif are_policies_known and queue.is_unset("policy") and not has_separate_policy:
         item.state("refused_by", "policy", origin.without("a policy"))
 
 

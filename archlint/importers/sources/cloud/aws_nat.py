@@ -15,23 +15,27 @@ def relate_nat_gateways(cloud: Cloud) -> None:
 
     A gateway without such a workload gets the number of zones that it serves: other repositories may deploy there.
     """
-    gateways = _gateways_by_subnet(cloud)
-    if not gateways:
+    gateway_by_subnet = _gateways_by_subnet(cloud)
+    if not gateway_by_subnet:
         return
-    unused = set(gateways.values())
+    unused = set(gateway_by_subnet.values())
     for resource in cloud:
         workload = resource.component
         if workload is None or workload.section not in ("services", "jobs"):
             continue
         subnets = [subnet for value in _subnets_of(resource, cloud) for subnet in cloud.reached(value, "aws_subnet")]
-        used = {gateways.get(subnet.id) for subnet in subnets}
-        if _count_zones(subnets) > 1 and len(used) == 1 and (gateway := used.pop()) is not None:
+        used_gateways = {gateway_by_subnet.get(subnet.id) for subnet in subnets}
+        only_gateway = used_gateways.pop() if len(used_gateways) == 1 else None
+        if _count_zones(subnets) > 1 and only_gateway is not None:
             # Not required, because only calls to externals pass it. `system/linking.py` routes them.
-            workload.depend(gateway, resource.origin.noted("its route to the internet"), required=False)
-            unused.discard(gateway)
+            workload.depend(only_gateway, resource.origin.noted("its route to the internet"), required=False)
+            unused.discard(only_gateway)
+
     for resource in cloud.of("aws_nat_gateway"):
         if resource.component is not None and (name := resource.component.name) in unused:
-            zones = _count_zones([subnet for subnet in cloud.of("aws_subnet") if gateways.get(subnet.id) == name])
+            zones = _count_zones(
+                [subnet for subnet in cloud.of("aws_subnet") if gateway_by_subnet.get(subnet.id) == name]
+            )
             resource.component.state("settings.served_zones", zones if zones > 1 else None, resource.origin)
 
 
@@ -53,13 +57,16 @@ def _gateways_by_subnet(cloud: Cloud) -> dict[str, str]:
     routes = [(table, route) for table in cloud.of(*_TABLES) for route in table.get("route").blocks()]
     for resource in cloud.of(*_ROUTES):
         routes += ((table, resource.body) for table in cloud.reached(resource.get("route_table_id"), *_TABLES))
-    by_table = {table.id: gateway for table, route in routes if (gateway := _single_gateway(route, cloud))}
+    gateway_by_table = {table.id: gateway for table, route in routes if (gateway := _single_gateway(route, cloud))}
+
+    if not gateway_by_table:
+        return {}
     by_subnet = {}
-    if by_table:
-        for subnet, tables in _tables_by_subnet(cloud).items():
-            used = {by_table.get(table.id) for table in tables}
-            if len(used) == 1 and (gateway := used.pop()) is not None:
-                by_subnet[subnet] = gateway
+    for subnet, tables in _tables_by_subnet(cloud).items():
+        possible_gateways = {gateway_by_table.get(table.id) for table in tables}
+        gateway = possible_gateways.pop() if len(possible_gateways) == 1 else None
+        if gateway is not None:
+            by_subnet[subnet] = gateway
     return by_subnet
 
 
@@ -73,6 +80,7 @@ def _tables_by_subnet(cloud: Cloud) -> dict[str, list[Resource]]:
         are_all_known &= bool(subnets) and association.is_counted
         for subnet in subnets:
             tables[subnet.id] = cloud.reached(association.get("route_table_id"), *_TABLES)
+    # A subnet without an association uses the main table, but an unknown association may be for any subnet.
     if are_all_known:
         for subnet in cloud.of("aws_subnet"):
             if subnet.id not in tables:
@@ -99,5 +107,7 @@ def _single_gateway(route: Value, cloud: Cloud) -> str | None:
     if len(gateways) != 1 or route.get("destination_cidr_block", "cidr_block").text() != "0.0.0.0/0":
         return None
     gateway = gateways[0]
-    is_single = gateway.is_certain and gateway.is_counted and not gateway.others and gateway.get("subnet_id")
-    return gateway.component.name if is_single and gateway.component is not None else None
+    has_one_instance = gateway.is_certain and gateway.is_counted and not gateway.others
+    if not has_one_instance or not gateway.get("subnet_id") or gateway.component is None:
+        return None
+    return gateway.component.name

@@ -50,11 +50,7 @@ def prepare(cloud: Cloud) -> None:
     for resource in cloud.of(*_CLUSTER_BY_INSTANCE_TYPE, "aws_db_instance"):
         cluster = cloud.single(resource.get("cluster_identifier", "db_cluster_identifier"), *_CLUSTERS)
         if cluster is not None:
-            cloud.stand_for(resource.id, cluster.id)
-            resource.count = 0
-            cluster.is_counted = resource.is_counted and (cluster.is_counted or not cluster.others)
-            cluster.counted_at = cluster.counted_at or resource.counted_at
-            cluster.others.extend([resource.body, *resource.others])
+            _merge_into_cluster(resource, cluster, cloud)
     for setting in cloud.of("aws_s3_bucket_versioning", "aws_s3_bucket_replication_configuration"):
         parent_bucket = cloud.single(setting.get("bucket"), "aws_s3_bucket")
         if parent_bucket is not None:
@@ -68,14 +64,26 @@ def prepare(cloud: Cloud) -> None:
             table.others.append(resource.body)
 
 
+def _merge_into_cluster(resource: Resource, cluster: Resource, cloud: Cloud) -> None:
+    """Make a database instance a member of its cluster, instead of a component of its own."""
+    cloud.stand_for(resource.id, cluster.id)
+    resource.count = 0  # so that it gets no component
+    # The cluster's size is only known if the count of each of its instance resources is.
+    is_first_member = not cluster.others
+    cluster.is_counted = resource.is_counted and (cluster.is_counted or is_first_member)
+    cluster.counted_at = cluster.counted_at or resource.counted_at
+    cluster.others.extend([resource.body, *resource.others])
+
+
 _CLUSTERS = ("aws_rds_cluster", "aws_docdb_cluster", "aws_neptune_cluster")
 
 
 def _engine_slug(text: str) -> str | None:
     """Return the technology of an RDS or Aurora engine name, such as "postgresql", or None if it is unknown."""
+    text = text.lower().removeprefix("aurora-")
     # Spell both `postgres` and `postgresql` as `postgresql`.
-    text = text.lower().removeprefix("aurora-").replace("postgres", "postgresql").replace("postgresqlql", "postgresql")
-    if text == "aurora":
+    text = text.replace("postgres", "postgresql").replace("postgresqlql", "postgresql")
+    if text == "aurora":  # the original, MySQL-compatible engine
         return "mysql"
     return next((engine for engine in _ENGINES if text.startswith(engine)), None)
 
@@ -147,7 +155,7 @@ def _state_rds_backup(resource: Resource, component: Component, cloud: Cloud) ->
         return
     if day_count is None:
         if resource.is_complete and not retention:
-            _state_daily_backup(component, 1, resource.origin.noted("kept for one day by default"))
+            _state_daily_backup(component, days=1, origin=resource.origin.noted("kept for one day by default"))
     elif day_count > 0:
         _state_daily_backup(component, day_count, retention.origin.noted(_DAILY_BACKUP_NOTE))
     elif day_count == 0 and not may_be_in_plan(resource, cloud):
@@ -181,7 +189,10 @@ def _state_unsafe_deletion(resource: Resource, component: Component, cloud: Clou
 def _state_unsafe_replacement(resource: Resource, component: Component) -> None:
     """Record that CloudFormation would delete a datastore on replacement, although it retains it on removal."""
     policies = resource.policies
-    if policies is None or policies.get("UpdateReplacePolicy") or not resource.is_unset("deletion_protection_enabled"):
+    if policies is None or policies.get("UpdateReplacePolicy"):
+        return
+    may_be_protected = not resource.is_unset("deletion_protection_enabled")
+    if may_be_protected:
         return
     if (deletion_policy := policies.get("DeletionPolicy")).text() in ("Retain", "RetainExceptOnCreate"):
         state_setting(component, "DeletionPolicy", deletion_policy)
@@ -198,9 +209,9 @@ def _state_daily_backup(component: Component, days: int, origin: Origin) -> None
 def _state_db_cluster(resource: Resource, component: Component, cloud: Cloud) -> None:
     """Set the engine, nodes, zones, backups and parameters of an RDS, Aurora, DocumentDB or Neptune cluster."""
     engine = resource.get("engine")
-    text = engine.text() or ""
-    is_aurora = resource.type == "aws_rds_cluster" and (text.startswith("aurora") or not text)
-    component.state("mode", _engine_slug(text) if resource.type == "aws_rds_cluster" else None, engine.origin)
+    engine_name = engine.text() or ""
+    is_aurora = resource.type == "aws_rds_cluster" and (engine_name.startswith("aurora") or not engine_name)
+    component.state("mode", _engine_slug(engine_name) if resource.type == "aws_rds_cluster" else None, engine.origin)
     if is_aurora:
         state_technology(component, "aurora", resource.get("engine_version") or engine)
     elif resource.type == "aws_rds_cluster":
@@ -211,24 +222,35 @@ def _state_db_cluster(resource: Resource, component: Component, cloud: Cloud) ->
         state_technology(component, "documentdb", resource.get("engine_version"))
     if resource.type == "aws_rds_cluster":
         component.state("model", "relational", resource.origin)
-    members = resource.others
-    if members:
-        state_setting(component, "instance_class", members[0].get("instance_class", "DBInstanceClass"))
-    if members and resource.is_counted and (readers := _fewest_readers(resource, cloud)) is not None:
-        nodes = max(len(members), 1 + readers)
-        origin = members[0].origin
-        if resource.counted_at is not None and nodes == len(members):
-            origin = resource.counted_at.also_at(origin)
-        component.state(INSTANCES, nodes, origin)
-        if nodes > 1:
-            component.state("failover.automatic", True, members[0].origin.noted("a reader takes over"))
-        zones = {zone for member in members if (zone := member.get("availability_zone").text())}
-        if nodes == len(members) and all(member.get("availability_zone").text() for member in members):
-            component.state("zones", sorted(zones), members[0].get("availability_zone").origin)
+    _state_cluster_instances(resource, component, cloud)
     _state_rds_backup(resource, component, cloud)
     _state_unsafe_deletion(resource, component, cloud)
     groups = cloud.reached(resource.get("db_cluster_parameter_group_name"), *_PARAMETER_GROUPS)
-    state_parameters(component, _engine_slug(text) or "", groups)
+    state_parameters(component, _engine_slug(engine_name) or "", groups)
+
+
+def _state_cluster_instances(cluster: Resource, component: Component, cloud: Cloud) -> None:
+    """Set a database cluster's instance class and, if its size is known, its node count, failover and zones."""
+    members = cluster.others  # the bodies of its instance resources
+    if not members:
+        return
+    state_setting(component, "instance_class", members[0].get("instance_class", "DBInstanceClass"))
+    autoscaled_readers = _fewest_readers(cluster, cloud) if cluster.is_counted else None
+    if autoscaled_readers is None:
+        return
+
+    nodes = max(len(members), 1 + autoscaled_readers)
+    are_all_declared = nodes == len(members)
+    origin = members[0].origin
+    if cluster.counted_at is not None and are_all_declared:  # point at Terraform's `count` or `for_each`
+        origin = cluster.counted_at.also_at(origin)
+    component.state(INSTANCES, nodes, origin)
+    if nodes > 1:
+        component.state("failover.automatic", True, members[0].origin.noted("a reader takes over"))
+
+    zones = {member.get("availability_zone").text() or "" for member in members}
+    if are_all_declared and all(zones):
+        component.state("zones", sorted(zones), members[0].get("availability_zone").origin)
 
 
 def _fewest_readers(cluster: Resource, cloud: Cloud) -> int | None:
@@ -247,6 +269,25 @@ def _fewest_readers(cluster: Resource, cloud: Cloud) -> int | None:
 def _state_dynamodb_table(resource: Resource, component: Component, cloud: Cloud) -> None:
     """Set the billing mode, capacity, backups, keys, indexes and replicas of a DynamoDB table."""
     component.state("model", "key-value", resource.origin)
+    _state_table_capacity(resource, component)
+    _state_table_recovery(resource, component, cloud)
+    _state_unsafe_replacement(resource, component)
+    global_indexes = resource.get("global_secondary_index", "global_secondary_indexes")
+    if count := len(list(global_indexes.blocks())):
+        component.state("indexes.global_secondary", count, global_indexes.origin)
+    _state_partition_keys(resource, component, global_indexes)
+    replicas = resource.get("replica", "replicas")
+    # CloudFormation's `Replicas` includes the table's own region, but Terraform's `replica` doesn't.
+    unlisted_home_region = 0 if resource.get("replicas") else 1
+    separate_replicas = len(resource.others)
+    region_count = len(list(replicas.blocks())) + separate_replicas + unlisted_home_region
+    if region_count > 1:
+        state_tier(component, "global", replicas.origin)
+        component.state("replication", {"mode": "multi-leader", "factor": region_count}, replicas.origin)
+
+
+def _state_table_capacity(resource: Resource, component: Component) -> None:
+    """Set the billing mode of a DynamoDB table, and its capacity units if they are provisioned."""
     mode = resource.get("billing_mode")
     mode_name = {"PAY_PER_REQUEST": "on-demand", "PROVISIONED": "provisioned"}.get(mode.text() or "")
     if mode_name is None and resource.is_complete and not mode:
@@ -257,18 +298,6 @@ def _state_dynamodb_table(resource: Resource, component: Component, cloud: Cloud
         for key, attribute in (("ReadCapacityUnits", "read_capacity"), ("WriteCapacityUnits", "write_capacity")):
             value = resource.get(attribute) or throughput.get(key)
             state_ceiling(component, key, [value])
-    _state_table_recovery(resource, component, cloud)
-    _state_unsafe_replacement(resource, component)
-    global_indexes = resource.get("global_secondary_index", "global_secondary_indexes")
-    if count := len(list(global_indexes.blocks())):
-        component.state("indexes.global_secondary", count, global_indexes.origin)
-    _state_partition_keys(resource, component, global_indexes)
-    replicas = resource.get("replica", "replicas")
-    # CloudFormation's `Replicas` includes the table's own region, but Terraform's `replica` doesn't.
-    region_count = len(list(replicas.blocks())) + len(resource.others) + (0 if resource.get("replicas") else 1)
-    if region_count > 1:
-        state_tier(component, "global", replicas.origin)
-        component.state("replication", {"mode": "multi-leader", "factor": region_count}, replicas.origin)
 
 
 def _state_table_recovery(resource: Resource, component: Component, cloud: Cloud) -> None:
@@ -305,6 +334,7 @@ def _hash_key(table: Value) -> Value:
 def _state_bucket(resource: Resource, component: Component, cloud: Cloud) -> None:
     """Set the versioning of an S3 bucket, and mark the buckets that it replicates to as its replicas."""
     component.state("model", "object", resource.origin)
+    # Terraform may declare these settings in separate resources, whose bodies are in `others`.
     for body in (resource.body, *resource.others):
         rules = (body.at("replication_configuration") or body).get("rule", "rules")
         is_off = {rule.get("status").text() for rule in rules.blocks()} == {"Disabled"}
@@ -334,6 +364,7 @@ def _state_file_system(resource: Resource, component: Component, cloud: Cloud) -
 def _state_search_domain(resource: Resource, component: Component, cloud: Cloud) -> None:
     """Set the version, nodes, dedicated masters and disk size of an OpenSearch or Elasticsearch domain."""
     version = resource.get("engine_version", "elasticsearch_version")
+    # The version looks like `OpenSearch_2.11` or `7.10`.
     slug, _, number = (version.text() or "").rpartition("_")
     engine = {"Elasticsearch": "elasticsearch", "OpenSearch": "opensearch"}.get(slug)
     default_engine = "elasticsearch" if resource.type == "aws_elasticsearch_domain" else "opensearch"
@@ -352,23 +383,8 @@ def _state_search_domain(resource: Resource, component: Component, cloud: Cloud)
 
 def _state_replication_group(resource: Resource, component: Component, cloud: Cloud) -> None:
     """Set the version, shards, nodes, failover, zones and backups of an ElastiCache replication group."""
-    shards, replicas = _shards_and_replicas(resource)
-    version = resource.get("engine_version")
-    state_technology(component, "elasticache", version or resource.get("engine"))
-    nodes = resource.get("num_cache_clusters", "number_cache_clusters")
-    has_one_shard = not shards and not nodes and resource.is_unset(*_SHARDED_BY)
-    if (shards.integer() or 0) > 1 and replicas.integer() is not None:
-        component.state("mode", "cluster", shards.origin)
-        component.state("shards", shards.integer(), shards.origin)
-        component.state(INSTANCES, (shards.integer() or 1) * (1 + (replicas.integer() or 0)), replicas.origin)
-    elif (nodes.integer() or 0) > 0:
-        component.state("mode", "replication", nodes.origin)
-        component.state(INSTANCES, nodes.integer(), nodes.origin)
-    elif (shards.integer() == 1 or has_one_shard) and replicas.integer() is not None:
-        component.state("mode", "replication", (shards or replicas).origin)
-        component.state(INSTANCES, 1 + (replicas.integer() or 0), replicas.origin)
-    else:
-        _state_listed_shards(resource.get("node_group_configuration"), replicas, component)
+    state_technology(component, "elasticache", resource.get("engine_version") or resource.get("engine"))
+    _state_cache_topology(resource, component)
     state_setting(component, "node_type", resource.get("node_type", "cache_node_type"))
     failover = resource.get("automatic_failover_enabled")
     if failover.flag() is not None:
@@ -378,6 +394,28 @@ def _state_replication_group(resource: Resource, component: Component, cloud: Cl
     state_zones(component, resource.get("preferred_cache_cluster_azs", "PreferredCacheClusterAZs"))
     _state_cache_parameters(resource, component, cloud)
     _state_snapshots(resource, component)
+
+
+def _state_cache_topology(resource: Resource, component: Component) -> None:
+    """Set the mode, shards and nodes of a replication group from its shard count, node count or list of shards."""
+    shards, replicas = _shards_and_replicas(resource)
+    nodes = resource.get("num_cache_clusters", "number_cache_clusters")
+    has_one_shard = not shards and not nodes and resource.is_unset(*_SHARDED_BY)
+    shard_count = shards.integer() or 0
+    node_count = nodes.integer() or 0
+    replicas_per_shard = replicas.integer()
+    if shard_count > 1 and replicas_per_shard is not None:
+        component.state("mode", "cluster", shards.origin)
+        component.state("shards", shard_count, shards.origin)
+        component.state(INSTANCES, shard_count * (1 + replicas_per_shard), replicas.origin)
+    elif node_count > 0:
+        component.state("mode", "replication", nodes.origin)
+        component.state(INSTANCES, node_count, nodes.origin)
+    elif (shard_count == 1 or has_one_shard) and replicas_per_shard is not None:
+        component.state("mode", "replication", (shards or replicas).origin)
+        component.state(INSTANCES, 1 + replicas_per_shard, replicas.origin)
+    else:
+        _state_listed_shards(resource.get("node_group_configuration"), replicas, component)
 
 
 def _state_listed_shards(shards: Value, default_replicas: Value, component: Component) -> None:
@@ -424,7 +462,7 @@ def _state_cache_cluster(resource: Resource, component: Component, cloud: Cloud)
     state_count(component, INSTANCES, resource.get("num_cache_nodes"), 1)
     state_setting(component, "node_type", resource.get("node_type", "cache_node_type"))
     zones = resource.get("preferred_availability_zones") or resource.get("availability_zone")
-    if zones.text() != "Multiple":
+    if zones.text() != "Multiple":  # what AWS reports for nodes in several zones
         state_zones(component, zones)
     if engine.text() == "memcached" and not zones:
         _state_az_mode(resource, component)
@@ -449,9 +487,11 @@ def _state_memorydb(resource: Resource, component: Component, cloud: Cloud) -> N
     """Set the shard and node counts of a MemoryDB cluster."""
     shards = resource.get("num_shards")
     replicas = resource.get("num_replicas_per_shard")
-    if shards.integer() and replicas.integer() is not None:
-        component.state("shards", shards.integer(), shards.origin)
-        component.state(INSTANCES, (shards.integer() or 1) * (1 + (replicas.integer() or 0)), replicas.origin)
+    shard_count = shards.integer()
+    replicas_per_shard = replicas.integer()
+    if shard_count and replicas_per_shard is not None:
+        component.state("shards", shard_count, shards.origin)
+        component.state(INSTANCES, shard_count * (1 + replicas_per_shard), replicas.origin)
 
 
 def _state_dax(resource: Resource, component: Component, cloud: Cloud) -> None:

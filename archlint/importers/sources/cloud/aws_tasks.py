@@ -29,6 +29,7 @@ def state_rollout(resource: Resource, component: Component) -> None:
     component.state("deploy.strategy", "blue-green" if controller.text() == "CODE_DEPLOY" else None, controller.origin)
     if not controller or controller.text() == "ECS":
         _state_rollback(resource, component)
+    # Checks only need the default surge where old and new tasks must not overlap.
     if component.stated("singleton") or component.stated("deploy.migrations"):
         _state_default_surge(resource, component)
 
@@ -111,11 +112,12 @@ def containers(task: Resource) -> Iterator[Value]:
 
 def state_task(component: Component, task: Resource) -> None:
     """Set the memory limit, start-up, stop timeout and health check of a task's first essential container."""
-    all_containers = list(containers(task))
-    main = [container for container in all_containers if container.get("essential").flag() is not False][:1]
-    limits = [*(container.get("memory") for container in main), task.get("memory")]
-    state_size(component, "memory.limit", next((limit for limit in limits if limit.number()), limits[-1]), MIB)
-    for container in main:
+    essential = [container for container in containers(task) if container.get("essential").flag() is not False]
+    has_container_limit = bool(essential and essential[0].get("memory").number())
+    limit = essential[0].get("memory") if has_container_limit else task.get("memory")
+    state_size(component, "memory.limit", limit, MIB)
+    if essential:
+        container = essential[0]
         _state_startup(component, container)
         state_setting(component, "stopTimeout", container.get("stop_timeout", "stopTimeout"))
         probe = container.get("health_check", "healthCheck")

@@ -42,13 +42,16 @@ def _state_route_throttles(api: Resource, component: Component, cloud: Cloud) ->
         if is_set(throttle.rate) or (api.is_complete and throttle.rate.number() == 0)
     ]
     rates = [throttle.rate for throttle in throttles]
-    is_capped = _cover_all_routes(throttles, api, cloud)
-    if is_capped and not any(map(is_set, rates)):
-        component.entry("settings", "ThrottlingRateLimit", 0, rates[0].origin)
-    elif is_capped:
-        state_ceiling(component, "ThrottlingRateLimit", rates, max)
-    if not is_capped or len(set(map(amount_of, rates))) > 1:
-        state_ceiling(component, "LowestThrottlingRateLimit", rates, min)
+    limits_every_route = _cover_all_routes(throttles, api, cloud)
+    if limits_every_route:
+        are_all_zero = not any(map(is_set, rates))
+        if are_all_zero:
+            component.entry("settings", "ThrottlingRateLimit", 0, rates[0].origin)
+        else:
+            state_ceiling(component, "ThrottlingRateLimit", rates, combine=max)
+    routes_differ = not limits_every_route or len(set(map(amount_of, rates))) > 1
+    if routes_differ:
+        state_ceiling(component, "LowestThrottlingRateLimit", rates, combine=min)
 
 
 def _cover_all_routes(throttles: list[_Throttle], api: Resource, cloud: Cloud) -> bool:
@@ -56,6 +59,7 @@ def _cover_all_routes(throttles: list[_Throttle], api: Resource, cloud: Cloud) -
     stages = max(1, len(_parts_of(api, cloud, *_STAGES)))
     if sum(throttle.is_for_all_routes for throttle in throttles) >= stages:
         return True
+    # Otherwise each route needs its own throttle, which counting only shows for one stage with known routes.
     routes = _parts_of(api, cloud, *_ROUTES)
     if stages > 1 or not routes or not all(route.is_counted for route in routes):
         return False
@@ -79,6 +83,7 @@ def _throttles_of_api(api: Resource, cloud: Cloud) -> Iterator[_Throttle]:
 
 
 def _throttles_of_stage(stage: Value) -> Iterator[_Throttle]:
+    """Yield the stage-wide throttles of an API stage, then those of single routes and methods. Rates may be unset."""
     yield _throttle(stage, for_all=True)
     yield _throttle(stage.at("default_route_settings"), for_all=True)
     routes = stage.get("route_settings")
@@ -104,6 +109,8 @@ def _rates_of_keys(api: Resource, cloud: Cloud) -> Iterator[Value]:
         if not any(cloud.single(stage.get("api_id")) is api for stage in stages):
             continue
         keys = sum(key.count for key in cloud.of(*_PLAN_KEYS) if cloud.single(key.get("usage_plan_id")) is plan)
+        # One resource may stand for `count` plans, which are assumed to share the keys evenly.
         for body in (plan.body, *plan.others):
             rate = body.get("throttle_settings", "throttle").block().get("rate_limit")
-            yield from [rate] * max(1, keys // plan.count)
+            keys_per_plan = max(1, keys // plan.count)
+            yield from [rate] * keys_per_plan

@@ -87,6 +87,7 @@ def _route_balancers(cloud: Cloud) -> None:
     """Route each Azure load balancer and application gateway to the machines and apps behind it."""
     # Machines join a pool by their network interfaces. Scale sets name the pool. A gateway may list its targets.
     balancers = ("azurerm_lb", "azurerm_application_gateway")
+    # First make references to a pool lead to its balancer, and those to an interface lead to its machine.
     for pool in cloud.of("azurerm_lb_backend_address_pool"):
         for balancer in cloud.reached(pool.get("loadbalancer_id"), *balancers):
             cloud.stand_for(pool.id, balancer.id)
@@ -97,7 +98,8 @@ def _route_balancers(cloud: Cloud) -> None:
                 cloud.stand_for(interface.id, resource.id)
     for resource in resources:
         for balancer in cloud.reached(resource.get("backend_address_pool_id", "network_interface"), *balancers):
-            cloud.lead(balancer, cloud.single(resource.get("network_interface_id")) or resource, resource.origin)
+            machine = cloud.single(resource.get("network_interface_id")) or resource
+            cloud.lead(balancer, machine, resource.origin)
         for target in cloud.reached(resource.get("backend_address_pool")):
             cloud.lead(resource, target, resource.get("backend_address_pool").origin)
 
@@ -105,11 +107,11 @@ def _route_balancers(cloud: Cloud) -> None:
 def _state_application_gateway(resource: Resource, component: Component, cloud: Cloud) -> None:
     """Set the longest backend timeout and the slowest probe of an application gateway."""
     _state_longest_time(component, "timeout", resource.get("backend_http_settings").blocks(), "request_timeout")
-    if probe := max(
-        resource.get("probe").blocks(), key=lambda candidate: candidate.get("interval").number() or 0, default=None
-    ):
+    probes = resource.get("probe").blocks()
+    slowest = max(probes, key=lambda probe: probe.get("interval").number() or 0, default=None)
+    if slowest:
         for key in ("interval", "timeout", "unhealthy_threshold"):
-            state_setting(component, f"probe.{key}", probe.get(key))
+            state_setting(component, f"probe.{key}", slowest.get(key))
 
 
 def _state_front_door(resource: Resource, component: Component, cloud: Cloud) -> None:
@@ -120,7 +122,7 @@ def _state_front_door(resource: Resource, component: Component, cloud: Cloud) ->
 def _state_balancer(resource: Resource, component: Component, cloud: Cloud) -> None:
     """Set the longest idle timeout among the rules of an Azure load balancer."""
     rules = [rule for rule in cloud.of("azurerm_lb_rule") if resource in cloud.reached(rule.get("loadbalancer_id"))]
-    _state_longest_time(component, "idle_timeout", rules, "idle_timeout_in_minutes", 60)
+    _state_longest_time(component, "idle_timeout", rules, "idle_timeout_in_minutes", unit=60)
 
 
 def _state_longest_time(
@@ -132,7 +134,7 @@ def _state_longest_time(
 
 
 def _state_instances(component: Component, scaled: Resource, count: Value, least: int, cloud: Cloud) -> None:
-    """Set the instances to the bounds of autoscaling over all its profiles, or else to `count`."""
+    """Set the instances to the bounds over all autoscaling profiles, or else to `count` unless it is below `least`."""
     settings = [setting for setting in cloud.attached(scaled, _AUTOSCALE) if setting.get("enabled").flag() is not False]
     bounds = [profile.at("capacity") for setting in settings for profile in setting.get("profile").blocks()]
     if not bounds:
@@ -212,6 +214,15 @@ def _state_cosmos_account(resource: Resource, component: Component, cloud: Cloud
     level = resource.at("consistency_policy").get("consistency_level")
     component.state("consistency", _CONSISTENCY.get(level.text() or ""), level.origin)
     _state_cosmos_regions(resource, component, "EnableServerless" in capabilities)
+    _state_cosmos_backup(resource, component)
+    containers = cloud.attached(resource, "azurerm_cosmosdb_sql_container", "azurerm_cosmosdb_mongo_collection")
+    if len(containers) == 1:
+        keys = containers[0].get("partition_key_paths") or containers[0].get("partition_key_path", "shard_key")
+        component.state("partition_key", next(iter(keys.texts()), None), keys.origin)
+
+
+def _state_cosmos_backup(resource: Resource, component: Component) -> None:
+    """Set the periodic or continuous backups of a Cosmos DB account, or Azure's default if it configures none."""
     backup = resource.at("backup")
     kind = backup.get("type")
     if kind.text() == "Periodic":
@@ -224,10 +235,6 @@ def _state_cosmos_account(resource: Resource, component: Component, cloud: Cloud
         component.state("backup", {"point_in_time": "100s", "retention": retention}, kind.origin)
     elif resource.is_unset("backup"):
         component.state("backup.every", "4h", resource.origin.based_on("default of Azure"), default=True)
-    containers = cloud.attached(resource, "azurerm_cosmosdb_sql_container", "azurerm_cosmosdb_mongo_collection")
-    if len(containers) == 1:
-        keys = containers[0].get("partition_key_paths") or containers[0].get("partition_key_path", "shard_key")
-        component.state("partition_key", next(iter(keys.texts()), None), keys.origin)
 
 
 def _state_cosmos_regions(resource: Resource, component: Component, is_serverless: bool) -> None:
@@ -283,6 +290,25 @@ def _state_database_server(resource: Resource, component: Component, cloud: Clou
         slug = "mysql"
     state_technology(component, slug, resource.get("version"))
     state_managed_by(component, f"azure-{slug}", resource.origin)
+
+    _state_server_standby(resource, component)
+    state_machine_size(component, "sku_name", [resource.get("sku_name")])
+    for parameter in cloud.attached(resource, *_SERVER_PARAMETERS):
+        for body in (parameter.body, *parameter.others):
+            if body.get("name").text() == "max_connections":
+                state_ceiling(component, "max_connections", [body.get("value")])
+    state_size(component, "disk.size", resource.get("storage_mb"), MIB)
+    state_size(component, "disk.size", resource.at("storage").get("size_gb"), GIB)
+    _state_server_backups(resource, component)
+
+    source = cloud.single(resource.get("source_server_id", "creation_source_server_id"))
+    is_restored = (resource.get("create_mode").text() or "").endswith("Restore")
+    if source is not None and source.component is not None and source is not resource and not is_restored:
+        component.state("replica_of", source.component.name, resource.get("source_server_id").origin)
+
+
+def _state_server_standby(resource: Resource, component: Component) -> None:
+    """Set two instances with automatic failover for a highly available server, or one if that is certainly off."""
     standby = resource.at("high_availability").get("mode")
     if standby.text():
         component.state(INSTANCES, 2, standby.origin)
@@ -292,13 +318,9 @@ def _state_database_server(resource: Resource, component: Component, cloud: Clou
     elif resource.is_unset("high_availability"):
         component.state(INSTANCES, 1, resource.origin.noted("no high availability"))
         state_zones(component, resource.get("zone"))
-    state_machine_size(component, "sku_name", [resource.get("sku_name")])
-    for parameter in cloud.attached(resource, *_SERVER_PARAMETERS):
-        for body in (parameter.body, *parameter.others):
-            if body.get("name").text() == "max_connections":
-                state_ceiling(component, "max_connections", [body.get("value")])
-    state_size(component, "disk.size", resource.get("storage_mb"), MIB)
-    state_size(component, "disk.size", resource.at("storage").get("size_gb"), GIB)
+
+
+def _state_server_backups(resource: Resource, component: Component) -> None:
     days = resource.get("backup_retention_days")
     if (days.integer() or 0) > 0:
         component.state("backup.retention", duration((days.integer() or 0) * DAY), days.origin)
@@ -307,10 +329,6 @@ def _state_database_server(resource: Resource, component: Component, cloud: Clou
         component.state(
             "backup.location", "other-region" if geo_redundant.flag() else "same-region", geo_redundant.origin
         )
-    source = cloud.single(resource.get("source_server_id", "creation_source_server_id"))
-    is_restored = (resource.get("create_mode").text() or "").endswith("Restore")
-    if source is not None and source.component is not None and source is not resource and not is_restored:
-        component.state("replica_of", source.component.name, resource.get("source_server_id").origin)
 
 
 def _state_mongo_cluster(resource: Resource, component: Component, cloud: Cloud) -> None:
@@ -356,6 +374,7 @@ def _state_redis(resource: Resource, component: Component, cloud: Cloud) -> None
     capacity = resource.get("capacity")
     if family.text() and capacity.integer() is not None:
         component.entry("settings", "size", f"{family.text()}{capacity.integer()}", capacity.origin)
+
     sku = resource.get("sku_name")
     shards = resource.get("shard_count")
     default_nodes = {"Basic": 1, "Standard": 2, "Premium": 2}.get(sku.text() or "")
@@ -366,6 +385,7 @@ def _state_redis(resource: Resource, component: Component, cloud: Cloud) -> None
         or resource.get("replicas_per_master", "replicas_per_primary").is_hidden
     ):
         return
+
     nodes_per_shard = 1 + replicas if replicas else default_nodes
     shard_count = max(1, shards.integer() or 1)
     component.state(INSTANCES, nodes_per_shard * shard_count, sku.origin.noted("two nodes, or one in the basic tier"))
@@ -415,10 +435,13 @@ def _state_web_app(resource: Resource, component: Component, cloud: Cloud) -> No
         return
     sku = plan.get("sku_name") or plan.at("sku").get("size")
     text = sku.text() or ""
+    sku_family = text[:2]  # `EP` for `EP1`
     if "function" in resource.type and text:
-        state_tier(component, _TIER_BY_PLAN_SKU.get(text[:2], "dedicated"), sku.origin)
-    if text[:2] not in _TIER_BY_PLAN_SKU:
-        _state_instances(component, plan, plan.get("worker_count") or plan.at("sku").get("capacity"), 1, cloud)
+        state_tier(component, _TIER_BY_PLAN_SKU.get(sku_family, "dedicated"), sku.origin)
+    is_dedicated_plan = sku_family not in _TIER_BY_PLAN_SKU
+    if is_dedicated_plan:
+        workers = plan.get("worker_count") or plan.at("sku").get("capacity")
+        _state_instances(component, plan, workers, least=1, cloud=cloud)
     scale_limit = resource.at("site_config").get("app_scale_limit")
     if (scale_limit.integer() or 0) > 0 and component.stated(INSTANCES) is None:
         component.state(f"{INSTANCES}.max", scale_limit.integer(), scale_limit.origin)
@@ -440,6 +463,7 @@ def _state_aks_cluster(resource: Resource, component: Component, cloud: Cloud) -
     version = resource.get("kubernetes_version")
     plan = resource.get("support_plan")
     may_auto_upgrade = channel.is_hidden or channel.text() in ("stable", "rapid")
+    # With automatic upgrades or long-term support, the declared version's standard end of support doesn't apply.
     if version and not may_auto_upgrade and not plan.is_hidden and plan.text() != "AKSLongTermSupport":
         state_technology(component, "aks", version)
     tier = resource.get("sku_tier")
@@ -447,16 +471,26 @@ def _state_aks_cluster(resource: Resource, component: Component, cloud: Cloud) -
     pools = [resource.at("default_node_pool")]
     pools += [pool.body for pool in cloud.attached(resource, "azurerm_kubernetes_cluster_node_pool")]
     state_machine_size(component, "vm_size", [pool.get("vm_size") for pool in pools])
-    bounds = []
+    _state_total_nodes(component, pools)
+
+
+def _state_total_nodes(component: Component, pools: list[Value]) -> None:
+    """Set the minimum and maximum node count over all AKS pools, unless the size of one is unknown."""
+    total_min = 0
+    total_max = 0
     for pool in pools:
-        count = None if pool.get("min_count", "max_count").is_hidden else pool.get("node_count").integer()
-        low = pool.get("min_count").integer()
-        high = pool.get("max_count").integer()
-        bounds.append((low, high) if low is not None and high else (count, count))  # both 0: no autoscaling
-    if all(low is not None and high is not None for low, high in bounds):
-        lows = sum(low or 0 for low, _ in bounds)
-        highs = sum(high or 0 for _, high in bounds)
-        _state_node_count(component, lows, highs, pools[0].origin)
+        fixed_count = None if pool.get("min_count", "max_count").is_hidden else pool.get("node_count").integer()
+        minimum = pool.get("min_count").integer()
+        maximum = pool.get("max_count").integer()
+        if minimum is not None and maximum:  # both are 0 without autoscaling
+            total_min += minimum
+            total_max += maximum
+        elif fixed_count is not None:
+            total_min += fixed_count
+            total_max += fixed_count
+        else:
+            return
+    _state_node_count(component, total_min, total_max, pools[0].origin)
 
 
 def _state_node_count(component: Component, low: int, high: int, origin: Origin) -> None:
@@ -469,7 +503,7 @@ def _state_node_count(component: Component, low: int, high: int, origin: Origin)
 
 def _state_scale_set(resource: Resource, component: Component, cloud: Cloud) -> None:
     """Set the instances, machine size, spot use and zones of a virtual machine scale set."""
-    _state_instances(component, resource, resource.get("instances"), 0, cloud)
+    _state_instances(component, resource, resource.get("instances"), least=0, cloud=cloud)
     state_machine_size(component, "vm_size", [resource.get("sku", "sku_name")])
     if resource.get("priority").text() == "Spot" and not resource.at("priority_mix"):
         component.state("spot", "only", resource.get("priority").origin)

@@ -15,7 +15,7 @@ from archlint.production.parts import Origin
 from archlint.production.values import Value
 
 _ZONES = ["1", "2", "3"]
-_SWITCHES = {
+_ZONE_SWITCH_BY_TYPE = {
     "azurerm_service_plan": "zone_balancing_enabled",
     "azurerm_app_service_plan": "zone_redundant",
     "azurerm_container_app_environment": "zone_redundancy_enabled",
@@ -45,11 +45,12 @@ def state_azure_zones(cloud: Cloud, draft: Draft) -> None:
 
 def _state_zones(component: Component, resource: Resource, cloud: Cloud) -> str | None:
     """Set the zones of a component. Return advice on the setting that spreads it, or None if none is known."""
+    # An app or database gets its zones from the plan, environment or elastic pool that hosts it.
     host = resource.get(*_HOSTED_BY)
-    holder = cloud.single(host, *_SWITCHES) if host.part.value else resource
-    if holder is not None and holder.type in _SWITCHES:
-        _state_switch(component, holder, holder.get(_SWITCHES[holder.type]))
-        return f"`{_SWITCHES[holder.type]} = true` on `{holder.type}`, with a tier that supports zones"
+    holder = cloud.single(host, *_ZONE_SWITCH_BY_TYPE) if host.part.value else resource
+    if holder is not None and holder.type in _ZONE_SWITCH_BY_TYPE:
+        _state_switch(component, holder, holder.get(_ZONE_SWITCH_BY_TYPE[holder.type]))
+        return f"`{_ZONE_SWITCH_BY_TYPE[holder.type]} = true` on `{holder.type}`, with a tier that supports zones"
     if resource.type == "azurerm_cosmosdb_account" and len(list(resource.get("geo_location").blocks())) == 1:
         _state_switch(component, resource, resource.at("geo_location").get("zone_redundant"))
         return "`zone_redundant = true` in `geo_location`. Fail over to another region first, then add this one back"
@@ -100,7 +101,9 @@ def _state_standby(component: Component, server: Resource) -> None:
     if mode.text() == "SameZone":
         _state_one_zone(component, server, mode.origin)
     elif mode.text() == "ZoneRedundant":
-        component.state("zones", list(dict.fromkeys(zones + _ZONES))[:2], mode.origin)
+        # The primary and the standby need two distinct zones, so fill in any that the file doesn't name.
+        declared_first = list(dict.fromkeys(zones + _ZONES))
+        component.state("zones", declared_first[:2], mode.origin)
 
 
 def _state_spread(component: Component, origin: Origin) -> None:

@@ -44,14 +44,15 @@ def _may_name(name: Value, store: Resource, cloud: Cloud) -> bool:
     """Return whether `name` may mean the datastore, as a reference or as an ARN with or without wildcards."""
     if referenced := cloud.reached(name):
         return store in referenced
+
+    # Unknown parts of the pattern match anything, and so does an unknown physical name of the datastore.
     pattern = _PLACEHOLDER.sub("*", name.template() or "*")
     if not pattern.startswith("arn:"):
         return store.physical is None or fnmatchcase(store.physical, pattern.rpartition("/")[2])
     service, prefix = _IN_ARN.get(store.type, _CLUSTER_IN_ARN)
     # arn:partition:service:region:account:resource. A wildcard at its end takes the place of the rest.
-    parts = pattern.split(":", 5) + ["*"] * 4
-    service_pattern = parts[2]
-    resource_pattern = parts[5]
+    padded_fields = pattern.split(":", maxsplit=5) + ["*"] * 4
+    _arn, _partition, service_pattern, _region, _account, resource_pattern = padded_fields[:6]
     if not fnmatchcase(service, service_pattern):
         return False
     if store.physical is None:

@@ -19,7 +19,7 @@ _RDS = {"backup_retention_period": "BackupRetentionPeriod", "allocated_storage":
 _CACHED_METHODS = {"method_settings.cache_ttl_in_seconds": "CacheTtlInSeconds"}
 _REDRIVE = {"redrive_policy.maxReceiveCount": "maxReceiveCount"}
 
-_KEYS: Mapping[str, Mapping[str, str]] = {
+_CAPPED_ATTRIBUTES: Mapping[str, Mapping[str, str]] = {
     "aws_api_gateway_method_settings": {"settings.cache_ttl_in_seconds": "CacheTtlInSeconds"},
     "aws_api_gateway_rest_api": _CACHED_METHODS,
     "aws_api_gateway_stage": _CACHED_METHODS,
@@ -64,17 +64,16 @@ _PARENT_ATTRIBUTES = ("rest_api_id", "queue_url", "load_balancer_arn", "cluster"
 def state_capped_values(cloud: Cloud) -> None:
     """Copy each attribute that exceeds a provider's hard limit to `settings`, so that a check reports it."""
     catalogue = Catalogue()
-    for resource in cloud.of(*_KEYS):
+    for resource in cloud.of(*_CAPPED_ATTRIBUTES):
         owner = resource if resource.component else cloud.single(resource.get(*_PARENT_ATTRIBUTES))
         if owner is None or owner.component is None or not resource.count:
             continue
-        for path, key in _KEYS[resource.type].items():
+        for path, key in _CAPPED_ATTRIBUTES[resource.type].items():
             for value in _values_at(resource.body, path):
                 technology = catalogue.technology(str(owner.component.stated("technology")).partition("@")[0])
                 if technology is not None and exceeds_a_cap(value.text(), key, technology):
-                    _state_on_component_or_topic(
-                        owner, owner.component, _name_as_written(value, key, technology), value
-                    )
+                    setting_name = _name_as_written(value, key, technology)
+                    _state_on_component_or_topic(owner, owner.component, setting_name, value)
 
 
 def _values_at(holder: Value, path: str) -> Iterator[Value]:

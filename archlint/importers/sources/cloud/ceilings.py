@@ -47,8 +47,10 @@ def _state_autoscaling(table: Resource, component: Component, kind: str, cloud: 
     key = f"Max{kind}CapacityUnits"
     provisioned = f"{kind.lower()}_capacity"
     maxima = [target.get("max_capacity") for target in _scaling_targets(table, f"table:{kind}", cloud)]
-    if maxima := list(filter(is_set, [*maxima, _inline_scaling_maximum(table.body, kind)])):
-        state_ceiling(component, key, maxima, max)
+    maxima.append(_inline_scaling_maximum(table.body, kind))
+    maxima = list(filter(is_set, maxima))
+    if maxima:
+        state_ceiling(component, key, maxima, combine=max)
     elif _is_changed_elsewhere(table, provisioned):
         component.entry("settings", key, "unknown", table.get(provisioned).origin.noted("its changes are ignored"))
 
@@ -104,6 +106,7 @@ def _state_cosmos_ceilings(account: Resource, component: Component, cloud: Cloud
     ]
     bodies = (body for part in parts for body in (part.body, *part.others))
     units = [body.at("autoscale_settings").get("max_throughput") or body.get("throughput") for body in bodies]
+    # The sum needs the number of each part. The lowest is only set if it may differ from the sum.
     are_all_counted = all(part.is_counted for part in parts)
     if are_all_counted:
         state_ceiling(component, "requestUnits", units)

@@ -70,6 +70,30 @@ def draft_resources(cloud: Cloud, draft: Draft, further: Relating | None = None)
     draft.production.resources += (resource for resource in cloud if resource.address is not NOWHERE)
     for module in _MODULES:
         module.prepare(cloud)
+    _draft_components(cloud, draft)
+    _draft_edges(cloud, draft, further)
+    state_unused_dead_letters(cloud)
+    aws_entries.open_to_clients(cloud, draft)
+    aws_entries.state_timeouts(cloud)
+
+    if (monitoring := aws_alarms.monitoring_of(cloud)) is not None:
+        draft.production.monitoring.append(monitoring)
+        state_alarms(draft, AlarmVerdicts(monitoring))
+    state_ceilings(cloud)
+    state_capped_values(cloud)
+    block_defaults_of_hidden_fields(draft)
+    state_billing(cloud, draft)
+
+    for program in programs_of(cloud):
+        draft.production.programs.append(program)
+        if component := draft.find(program.component):
+            state_lone_copies(component, program)
+    _note_unknown_types(cloud, draft)
+    note_missing_edges(cloud, draft)
+
+
+def _draft_components(cloud: Cloud, draft: Draft) -> None:
+    """Add a component, with its fields, for each resource of a known type that has any instances."""
     name_components(
         [(resource, KINDS[resource.type]) for resource in cloud if resource.type in KINDS and resource.count], draft
     )
@@ -77,6 +101,10 @@ def draft_resources(cloud: Cloud, draft: Draft, further: Relating | None = None)
         if resource.component is not None:
             _state_component(resource, resource.component, cloud)
     state_azure_zones(cloud, draft)
+
+
+def _draft_edges(cloud: Cloud, draft: Draft, further: Relating | None) -> None:
+    """Add the routes, calls, consumers and dependencies between the components. `further` is a source-specific step."""
     aws_entries.relate_authorizers(cloud)
     for resource in cloud:
         if resource.type in RELATIONS:
@@ -92,22 +120,6 @@ def draft_resources(cloud: Cloud, draft: Draft, further: Relating | None = None)
     if draft.declared_links:
         _relate_declared_links(cloud, draft)
     relate_nat_gateways(cloud)
-    state_unused_dead_letters(cloud)
-    aws_entries.open_to_clients(cloud, draft)
-    aws_entries.state_timeouts(cloud)
-    if (monitoring := aws_alarms.monitoring_of(cloud)) is not None:
-        draft.production.monitoring.append(monitoring)
-        state_alarms(draft, AlarmVerdicts(monitoring))
-    state_ceilings(cloud)
-    state_capped_values(cloud)
-    block_defaults_of_hidden_fields(draft)
-    state_billing(cloud, draft)
-    for program in programs_of(cloud):
-        draft.production.programs.append(program)
-        if component := draft.find(program.component):
-            state_lone_copies(component, program)
-    _note_unknown_types(cloud, draft)
-    note_missing_edges(cloud, draft)
 
 
 def _relate_declared_links(cloud: Cloud, draft: Draft) -> None:
@@ -126,9 +138,12 @@ def _state_component(resource: Resource, component: Component, cloud: Cloud) -> 
         component.state("kind", NETWORK_KINDS[kind.word], resource.origin)
     if resource.type in DETAILS:
         DETAILS[resource.type](resource, component, cloud)
-    component.state("technology", kind.technology if component.stated("technology") is None else None, resource.origin)
+    default_technology = kind.technology if component.stated("technology") is None else None
+    component.state("technology", default_technology, resource.origin)
+
+    # If deploys ignore changes to the version, it is upgraded in another way, so drop it from `slug@version`.
     slug, has_version, _ = str(component.stated("technology")).partition("@")
-    if has_version and not _VERSION_ATTRIBUTES.isdisjoint(resource.ignored or ()):  # it is upgraded in another way
+    if has_version and not _VERSION_ATTRIBUTES.isdisjoint(resource.ignored or ()):
         component.retract("technology")
         component.state("technology", slug, resource.origin)
 

@@ -44,7 +44,7 @@ class Endpoints:
     def candidates(self, text: str) -> Iterator[list[Endpoint]]:
         """Yield, for each address in a text, the components that it fits."""
         for address in cloud_addresses(text, self._types):
-            fitting = {endpoint.component.name: endpoint for endpoint in self._fitting(address, text)}
+            fitting = {endpoint.component.name: endpoint for endpoint in self._endpoints_at(address, text)}
             yield list(fitting.values())
 
     def resolve(self, resolve_nearby: Callable[[str], str | None], host: str) -> str | None:
@@ -52,7 +52,8 @@ class Endpoints:
         names = (fitting[0].component.name for fitting in self.candidates(host) if len(fitting) == 1)
         return resolve_nearby(host) or next(names, None)
 
-    def _fitting(self, address: CloudAddress, text: str) -> Iterator[Endpoint]:
+    def _endpoints_at(self, address: CloudAddress, text: str) -> Iterator[Endpoint]:
+        """Yield the components at a cloud address. `text` is the whole setting, which may name a database."""
         for cloud, named in self._resources_by_name(address.form).get(address.name, ()):
             if not address.may_be_at(named):
                 continue
@@ -103,11 +104,17 @@ def relate_by_addresses(draft: Draft) -> None:
 
 def _clouds_of(draft: Draft) -> list[Cloud]:
     """Return the cloud of each source that has resources."""
+    # Each value keeps, as `known`, the resource collection that resolves its references.
     holders = dict.fromkeys(resource.body.known for resource in draft.production.resources)
     return [holder for holder in holders if isinstance(holder, Cloud)]
 
 
 def _settings_by_component(draft: Draft, clouds: list[Cloud]) -> dict[str, list[Iterable[GivenSetting]]]:
+    """Return the groups of variables and arguments that may hold addresses, by component name.
+
+    A component has those that its importer recorded, or else those of its program. A cloud service or job also gets the
+    remaining settings of its resource.
+    """
     settings = dict(draft.given_settings)
     for program in draft.production.programs:
         settings.setdefault(program.component, [_settings_of_program(program)])
@@ -142,6 +149,7 @@ def _addressed(
         for fitting in endpoints.candidates(setting.text):
             if not fitting or is_secret(setting.name) or is_about_callers(setting.name):
                 continue
+            # The host was reported as unresolved if the caller's own files didn't define it.
             draft.unresolved_hosts.pop(f"{setting.name} in '{caller.name}'", None)
             if len(fitting) == 1:
                 yield setting, fitting[0]

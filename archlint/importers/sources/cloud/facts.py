@@ -27,11 +27,12 @@ _SETTING = re.compile(r"[A-Za-z0-9][A-Za-z0-9_.:,/-]{0,60}")
 def state_seconds(statement: Statement, field: str, value: Value, unit: float = 1) -> None:
     """Set `field` to a duration of `value` times `unit` seconds, if it is positive.
 
-    A hidden value hides the field.
+    If the value is set but unknown ("hidden"), record that, so that no default is assumed.
     """
     number = value.number()
     if number is not None and number > 0:
-        statement.state(field, duration(number * unit if unit != 1 else value.integer() or number), value.origin)
+        seconds = (value.integer() or number) if unit == 1 else number * unit
+        statement.state(field, duration(seconds), value.origin)
     elif value.is_hidden:
         statement.hide(field, value.origin)
 
@@ -72,25 +73,29 @@ def state_setting(component: Statement, key: str, value: Value) -> None:
 
 
 def block_defaults_of_hidden_fields(draft: Draft) -> None:
-    """Set the settings behind each hidden field to "unknown", so that the technology's default isn't assumed.
+    """Keep a technology's default from being assumed for a field that is set to an unknown ("hidden") value.
 
-    These are the keys of the field's defaults, or else the settings that mean the field.
+    To do so, write "unknown" to the technology's settings that control the field.
     """
     catalogue = Catalogue()
     for (name, field), origin in draft.hidden_fields.items():
         # A load balancer has the defaults for the probes of its targets.
-        names = (name, *(_networks_before(name, draft) if field.startswith("health_check.") else ()))
-        for owner in filter(None, map(draft.find, names)):
-            technology = catalogue.technology(str(owner.stated("technology")).partition("@")[0])
-            if technology is not None:
-                keys = [
-                    default.key
-                    for default in technology.defaults
-                    if default.field and field in (default.field, default.key)
-                ]
-                for key in keys or [setting.key for setting in technology.settings if setting.means == field]:
+        networks = _networks_before(name, draft) if field.startswith("health_check.") else ()
+        for owner_name in (name, *networks):
+            if owner := draft.find(owner_name):
+                for key in _setting_keys_for(field, owner, catalogue):
                     owner.entry("settings", key, "unknown", origin)
     draft.hidden_fields.clear()
+
+
+def _setting_keys_for(field: str, component: Component, catalogue: Catalogue) -> list[str]:
+    """Return the technology's settings that give `field` a default, or else those that correspond to the field."""
+    slug, _, _version = str(component.stated("technology")).partition("@")
+    technology = catalogue.technology(slug)
+    if technology is None:
+        return []
+    keys = [default.key for default in technology.defaults if default.field and field in (default.field, default.key)]
+    return keys or [setting.key for setting in technology.settings if setting.means == field]
 
 
 def _networks_before(name: str, draft: Draft) -> Iterator[str]:
@@ -155,15 +160,17 @@ def state_instance_zones(component: Component, subnets: list[Value], cloud: Clou
     # For `element(subnets, i)` a plan shows only the whole list.
     if any(len(candidates) != 1 for candidates in reached):
         return
-    first = reached[0][0]
-    if all(candidates[0] is first for candidates in reached) and not first.get("availability_zone").text():
-        if first.is_counted and not first.others:  # a subnet lies in one zone, whatever its name is
+    instance_subnets = [candidates[0] for candidates in reached]
+    first = instance_subnets[0]
+    share_a_subnet = all(subnet is first for subnet in instance_subnets)
+    if share_a_subnet and not first.get("availability_zone").text():
+        has_one_instance = first.is_counted and not first.others
+        if has_one_instance:  # a subnet lies in one zone, so name the unknown zone after it
             component.state("zones", [as_name(f"of-{first.address}")], subnets[0].origin.noted("one subnet"))
-        return
-    if len(subnets) == 1:
+    elif len(subnets) == 1:
         state_subnet_zones(component, subnets[0], cloud)
     else:
-        state_per_instance(component, "zones", [candidates[0].get("availability_zone") for candidates in reached])
+        state_per_instance(component, "zones", [subnet.get("availability_zone") for subnet in instance_subnets])
 
 
 def state_technology(component: Component, slug: str, version: Value) -> None:
@@ -205,6 +212,7 @@ def state_parameters(component: Component, slug: str, groups: list[Resource]) ->
             for parameter in parameters.blocks()
             if parameter.get("name")
         ]
+        # Terraform has blocks with a name and a value, and CloudFormation has a mapping.
         for key, value in pairs or list(parameters.items()):
             if key in keys:
                 state_setting(component, key or "", value)

@@ -68,9 +68,8 @@ def prepare(cloud: Cloud) -> None:
     """Attach node pools and autoscalers to what they configure, and record the dead letter topics."""
     for type, (name, parent_type) in _ATTACHED.items():
         for resource in cloud.of(type):
-            for parent in cloud.reached(resource.get(name), parent_type) or cloud.called(
-                resource.get(name), parent_type
-            ):
+            reference = resource.get(name)
+            for parent in cloud.reached(reference, parent_type) or cloud.called(reference, parent_type):
                 cloud.attach(parent, resource)
     for subscription in cloud.of(_SUBSCRIPTION):
         policy = subscription.at("dead_letter_policy")
@@ -81,23 +80,18 @@ def _state_cloud_sql(resource: Resource, component: Component, cloud: Cloud) -> 
     """Set the engine, standby, edition, size, connection limit and backups of a Cloud SQL instance."""
     version = resource.get("database_version")
     settings = resource.at("settings")
+    # The version looks like `MYSQL_8_0`.
     engine, _, number = (version.text() or "").partition("_")
     component.state("mode", _ENGINES.get(engine), version.origin)
     component.state("model", "relational", resource.origin)
     digits = re.match(r"\d+(_\d+)?", number)
     component.state("technology", f"cloud-sql@{digits[0].replace('_', '.')}" if digits else "cloud-sql", version.origin)
-    availability = settings.get("availability_type")
+
     source = cloud.single(resource.get("master_instance_name"), "google_sql_database_instance")
     if source is not None and source.component is not None:
         component.state("replica_of", source.component.name, resource.get("master_instance_name").origin)
-    if availability.text() == "REGIONAL":
-        component.state(INSTANCES, 2, availability.origin)
-        component.state(
-            "replication", {"mode": "sync", "factor": 2}, availability.origin.noted("a standby in another zone")
-        )
-        component.state("failover", {"automatic": True, "scope": "zone"}, availability.origin)
-    elif availability.text() == "ZONAL":
-        component.state(INSTANCES, 1, availability.origin)
+    _state_sql_standby(settings.get("availability_type"), component)
+
     edition = {"ENTERPRISE": "enterprise", "ENTERPRISE_PLUS": "enterprise-plus"}.get(
         settings.get("edition").text() or ""
     )
@@ -107,10 +101,23 @@ def _state_cloud_sql(resource: Resource, component: Component, cloud: Cloud) -> 
     for flag in settings.get("database_flags").blocks():
         if (name := flag.get("name").text() or "") in ("max_connections", "max_allowed_packet"):
             state_setting(component, name, flag.get("value"))
+
     _state_sql_backup(settings.at("backup_configuration"), component)
     is_primary = resource.is_unset("master_instance_name", "clone") and settings.part.is_mapping
     if is_primary and _has_no_backups(settings) and not may_be_in_plan(resource, cloud):
         component.state("backup", "none", settings.origin.based_on("default of Terraform"))
+
+
+def _state_sql_standby(availability: Value, component: Component) -> None:
+    """Set two instances with automatic failover for a regional Cloud SQL instance, and one for a zonal one."""
+    if availability.text() == "REGIONAL":
+        component.state(INSTANCES, 2, availability.origin)
+        component.state(
+            "replication", {"mode": "sync", "factor": 2}, availability.origin.noted("a standby in another zone")
+        )
+        component.state("failover", {"automatic": True, "scope": "zone"}, availability.origin)
+    elif availability.text() == "ZONAL":
+        component.state(INSTANCES, 1, availability.origin)
 
 
 def _has_no_backups(settings: Value) -> bool:
@@ -192,10 +199,24 @@ def _state_bucket(resource: Resource, component: Component, cloud: Cloud) -> Non
 def _state_memorystore(resource: Resource, component: Component, cloud: Cloud) -> None:
     """Set the version, nodes, shards, memory, zone and backups of a Memorystore for Redis or Valkey."""
     version = resource.get("redis_version", "engine_version")
-    number = re.match(r"(REDIS|VALKEY)_(\d+(?:_\d+)?)", version.text() or "")
-    if number:
-        component.state("technology", f"{number[1].lower()}@{number[2].replace('_', '.')}", version.origin)
+    match = re.match(r"(REDIS|VALKEY)_(\d+(?:_\d+)?)", version.text() or "")
+    if match:
+        engine, release = match.groups()
+        component.state("technology", f"{engine.lower()}@{release.replace('_', '.')}", version.origin)
     state_managed_by(component, "memorystore", resource.origin)
+    _state_memorystore_tier(resource, component)
+    state_size(component, "memory.size", resource.get("memory_size_gb"), GIB)
+    _state_memorystore_shards(resource, component)
+    zones = resource.at("zone_distribution_config")
+    if zones.get("mode").text() == "SINGLE_ZONE":
+        state_zones(component, zones.get("zone"))
+    if backups := resource.at("automated_backup_config"):
+        component.state("backup.every", "1d", backups.origin)
+        _state_duration(component, "backup.retention", backups.get("retention"))
+
+
+def _state_memorystore_tier(resource: Resource, component: Component) -> None:
+    """Set one node for the basic tier, or a primary with replicas and failover for the standard tier."""
     tier = resource.get("tier")
     replicas = resource.get("replica_count")
     if tier.text() == "BASIC":
@@ -207,25 +228,23 @@ def _state_memorystore(resource: Resource, component: Component, cloud: Cloud) -
         nodes = None if is_hidden else 1 + (replicas.integer() or default_replicas)
         component.state(INSTANCES, nodes, (replicas or tier).origin)
         component.state("failover.automatic", True, tier.origin)
-    state_size(component, "memory.size", resource.get("memory_size_gb"), GIB)
+
+
+def _state_memorystore_shards(resource: Resource, component: Component) -> None:
+    """Set the shards, nodes and failover of a Memorystore that declares a `shard_count`."""
     shards = resource.get("shard_count")
-    shard_replicas = resource.get("replica_count")
-    if (shards.integer() or 0) > 0:
-        if resource.get("mode").text() != "CLUSTER_DISABLED":
-            component.state("shards", shards.integer(), shards.origin)
-            component.state("mode", "cluster", shards.origin)
-        if shard_replicas.integer() is not None:
-            component.state(
-                INSTANCES, (shards.integer() or 1) * (1 + (shard_replicas.integer() or 0)), shard_replicas.origin
-            )
-        if shard_replicas.integer():
-            component.state("failover.automatic", True, shard_replicas.origin)
-    zones = resource.at("zone_distribution_config")
-    if zones.get("mode").text() == "SINGLE_ZONE":
-        state_zones(component, zones.get("zone"))
-    if backups := resource.at("automated_backup_config"):
-        component.state("backup.every", "1d", backups.origin)
-        _state_duration(component, "backup.retention", backups.get("retention"))
+    shard_count = shards.integer() or 0
+    if shard_count <= 0:
+        return
+    if resource.get("mode").text() != "CLUSTER_DISABLED":
+        component.state("shards", shard_count, shards.origin)
+        component.state("mode", "cluster", shards.origin)
+    replicas = resource.get("replica_count")
+    replicas_per_shard = replicas.integer()
+    if replicas_per_shard is not None:
+        component.state(INSTANCES, shard_count * (1 + replicas_per_shard), replicas.origin)
+    if replicas_per_shard:
+        component.state("failover.automatic", True, replicas.origin)
 
 
 def _state_memcached(resource: Resource, component: Component, cloud: Cloud) -> None:
@@ -267,12 +286,13 @@ def _relate_subscription(resource: Resource, cloud: Cloud, draft: Draft) -> None
     for _, component in cloud.components(resource.at("push_config").get("push_endpoint")):
         consume_subscription(component, resource, cloud)
     topic = cloud.single(resource.get("topic"), "google_pubsub_topic")
-    is_pulled = all(resource.is_unset(key) for key in ("push_config", "bigquery_config", "cloud_storage_config"))
-    has_no_dead_letter = (
-        topic is not None and topic.id not in cloud.dead_letters and resource.is_unset("dead_letter_policy")
-    )
     has_consumer = any(other.component is not None for other in cloud.users_of(resource))
-    if is_pulled and has_no_dead_letter and not has_consumer and topic is not None and topic.component is not None:
+    if topic is None or topic.component is None:
+        return
+    is_pulled = all(resource.is_unset(key) for key in ("push_config", "bigquery_config", "cloud_storage_config"))
+    is_dead_letter_topic = topic.id in cloud.dead_letters
+    lacks_dead_letter = not is_dead_letter_topic and resource.is_unset("dead_letter_policy")
+    if is_pulled and lacks_dead_letter and not has_consumer:
         drafted_topic = topic.component.topic(topic_name(topic), topic.origin)  # its consumer is elsewhere
         drafted_topic.state("dead_letter", "none", resource.origin.noted("no dead-letter policy"))
 
@@ -304,6 +324,7 @@ def state_subscription(item: Statement, subscription: Resource, cloud: Cloud) ->
     item.state("group", _subscription_name(subscription), subscription.origin)
     is_first_lease = item.stated("lease") is None
     state_seconds(item, "lease", subscription.get("ack_deadline_seconds"))
+    # Client libraries extend a pull subscription's lease, so set it again with a note that says so.
     if is_first_lease and subscription.is_unset("push_config") and (lease := item.leaf("lease")):
         item.retract("lease")
         item.state("lease", lease.value, lease.origin.noted(RENEWED_LEASE))
@@ -358,6 +379,20 @@ def _state_cloud_run_service(resource: Resource, component: Component, cloud: Cl
     template = resource.at("template")
     spec = template.at("spec") if template.get("spec") else template
     state_tier(component, "services", resource.origin)
+    _state_cloud_run_instances(resource, component, template)
+    state_count(
+        component, "capacity.concurrency", spec.get("container_concurrency", "max_instance_request_concurrency"), 1
+    )
+    timeout = spec.get("timeout_seconds", "timeout")
+    seconds = timeout.integer() or seconds_of(timeout.text() or "")
+    if seconds:
+        component.entry("settings", "timeoutSeconds", int(seconds), timeout.origin)
+    for container in list(spec.get("containers").blocks())[:1]:
+        _state_memory_limit(component, container.at("resources").at("limits").get("memory"))
+
+
+def _state_cloud_run_instances(resource: Resource, component: Component, template: Value) -> None:
+    """Set the manual instance count of a Cloud Run service, or else its autoscaling bounds."""
     scaling = template.at("scaling")
     annotations = template.at("metadata").at("annotations")
     revision_min = scaling.get("min_instance_count") or annotations.get("autoscaling.knative.dev/minScale")
@@ -373,15 +408,6 @@ def _state_cloud_run_service(resource: Resource, component: Component, cloud: Cl
             [service_scaling.get("min_instance_count"), revision_min],
             [service_scaling.get("max_instance_count"), revision_max],
         )
-    state_count(
-        component, "capacity.concurrency", spec.get("container_concurrency", "max_instance_request_concurrency"), 1
-    )
-    timeout = spec.get("timeout_seconds", "timeout")
-    seconds = timeout.integer() or seconds_of(timeout.text() or "")
-    if seconds:
-        component.entry("settings", "timeoutSeconds", int(seconds), timeout.origin)
-    for container in list(spec.get("containers").blocks())[:1]:
-        _state_memory_limit(component, container.at("resources").at("limits").get("memory"))
 
 
 def _state_worker_pool(resource: Resource, component: Component, cloud: Cloud) -> None:
@@ -431,8 +457,9 @@ def _state_memory_limit(component: Component, value: Value) -> None:
     """Set the memory limit from a quantity such as "512Mi"."""
     match = _MEMORY.fullmatch(value.text() or "")
     if match:
-        unit = {None: "B", "K": "kB", "k": "kB"}.get(match[2]) or f"{match[2]}B"
-        component.state("memory.limit", size(float(match[1]) * float(BYTES[unit])), value.origin)
+        amount, prefix = match.groups(default="")
+        unit = "kB" if prefix == "K" else f"{prefix}B"
+        component.state("memory.limit", size(float(amount) * float(BYTES[unit])), value.origin)
 
 
 def _state_function(resource: Resource, component: Component, cloud: Cloud) -> None:
@@ -459,25 +486,39 @@ def _state_gke_cluster(resource: Resource, component: Component, cloud: Cloud) -
         state_tier(component, "autopilot", resource.get("enable_autopilot").origin)
     elif location.text():
         state_tier(component, "zonal" if _ZONE.fullmatch(location.text() or "") else "regional", location.origin)
+
     zones = zones_of(resource)
     pools = pools_of(resource, cloud)
-    attached = cloud.attached(resource, "google_container_node_pool")
-    pool_zones = [set(pool.get("node_locations").texts()) or zones for pool in pools if pool is not resource.body] or [
-        zones
-    ]
+    added_pools = [pool for pool in pools if pool is not resource.body]  # the cluster's body is its default pool
+    pool_zones = [set(pool.get("node_locations").texts()) or zones for pool in added_pools] or [zones]
     if all(pool_zones):
         component.state("zones", sorted(set().union(*pool_zones)), (resource.get("node_locations") or location).origin)
-    bounds = [nodes_of(pool, len(zones) or REGIONAL_ZONES, pool is resource.body) for pool in pools]
-    state_machine_size(component, "machine_type", [pool.at("node_config").get("machine_type") for pool in pools])
-    spot_switches = [[pool.at("node_config").get(name) for name in ("spot", "preemptible")] for pool in pools]
-    if spot_switches and all(any(switch.flag() for switch in switches) for switches in spot_switches):
+
+    configs = [pool.at("node_config") for pool in pools]
+    state_machine_size(component, "machine_type", [config.get("machine_type") for config in configs])
+    if configs and all(config.get("spot").flag() or config.get("preemptible").flag() for config in configs):
         component.state("spot", "only", pools[0].get("node_config").origin)
-    if bounds and all(bounds) and (zones or location.text()) and all(pool.is_counted for pool in attached):
-        origin = next(iter(attached), resource).origin.noted("total nodes across all pools and zones")
-        known_bounds = [pool_bounds for pool_bounds in bounds if pool_bounds]
-        low = sum(minimum for minimum, _ in known_bounds)
-        high = sum(maximum for _, maximum in known_bounds)
-        component.state(INSTANCES, {"min": low, "max": high}, origin)
+    if zones or location.text():
+        _state_gke_nodes(resource, component, pools, len(zones) or REGIONAL_ZONES, cloud)
+
+
+def _state_gke_nodes(
+    cluster: Resource, component: Component, pools: list[Value], zone_count: int, cloud: Cloud
+) -> None:
+    """Set the minimum and maximum node count over all pools, if the number of pools and their sizes are known."""
+    pool_resources = cloud.attached(cluster, "google_container_node_pool")
+    if not pools or not all(resource.is_counted for resource in pool_resources):
+        return
+    total = {"min": 0, "max": 0}
+    for pool in pools:
+        bounds = nodes_of(pool, zone_count, is_default=pool is cluster.body)
+        if bounds is None:
+            return
+        minimum, maximum = bounds
+        total["min"] += minimum
+        total["max"] += maximum
+    origin = pool_resources[0].origin if pool_resources else cluster.origin
+    component.state(INSTANCES, total, origin.noted("total nodes across all pools and zones"))
 
 
 def zones_of(cluster: Resource) -> set[str]:
@@ -499,7 +540,8 @@ def pools_of(cluster: Resource, cloud: Cloud) -> list[Value]:
 
 def nodes_of(pool: Value, zones: int, is_default: bool) -> tuple[int, int] | None:
     """Return the minimum and maximum of nodes of a GKE pool over all its zones, or None if they are unknown."""
-    zones = zones if is_default else len(pool.get("node_locations").texts()) or zones
+    if not is_default:  # any pool but the cluster's default one may have its own zones
+        zones = len(pool.get("node_locations").texts()) or zones
     scaling = pool.at("autoscaling")
     if scaling.is_hidden or any(value.is_hidden for key, value in scaling.items() if key.endswith("node_count")):
         return None

@@ -34,15 +34,16 @@ def _broker_of(topic: Resource, cloud: Cloud, draft: Draft) -> Component:
 
     Otherwise add and return a broker that other files deploy.
     """
-    clusters = list(cloud.of(*_CLUSTERS)) if topic.type == "kafka_topic" else []
-    cluster = cloud.single(topic.get("cluster_arn"), *_CLUSTERS) or (clusters[0] if len(clusters) == 1 else None)
+    cluster = cloud.single(topic.get("cluster_arn"), *_CLUSTERS)
+    if cluster is None and topic.type == "kafka_topic":  # this provider's topics don't name their cluster
+        clusters = list(cloud.of(*_CLUSTERS))
+        cluster = clusters[0] if len(clusters) == 1 else None
     if cluster is not None and cluster.component is not None:
         return cluster.component
     slug = _TECHNOLOGIES[topic.type]
-    known = draft.find(slug)
-    broker = draft.component(
-        "brokers", slug if known is None or known.section == "brokers" else f"{slug}-topics", topic.origin
-    )
+    namesake = draft.find(slug)
+    is_name_taken = namesake is not None and namesake.section != "brokers"
+    broker = draft.component("brokers", f"{slug}-topics" if is_name_taken else slug, topic.origin)
     broker.state("technology", slug, topic.origin, default=True)
     return broker
 

@@ -22,16 +22,19 @@ def name_components(kinds: Iterable[tuple[Resource, ResourceKind]], draft: Draft
     A component of that name and section that another source has drafted is reused.
     """
     pairs = sorted(kinds, key=lambda pair: (_ORDER.index(pair[1].section), pair[0].id))
-    # For each type, count the resources with each label and in each module. Module names end with a dot.
+    # For each type, count the resources with each label and in each module. A final dot tells modules from labels.
     counts = Counter((resource.type, _label(resource)) for resource, _ in pairs)
-    counts.update((resource.type, step) for resource, _ in pairs for step in set(_enclosing_modules(resource)))
+    counts.update((resource.type, module) for resource, _ in pairs for module in set(_enclosing_modules(resource)))
+
     taken_names: set[str] = set()
     for resource, kind in pairs:
-        is_shared = counts[resource.type, _label(resource)] > 1
-        unique_modules = [step for step in reversed(_enclosing_modules(resource)) if counts[resource.type, step] == 1]
-        for name in _candidate_names(resource, kind.word, is_shared, unique_modules):
-            known = draft.find(name)
-            if name not in taken_names and (known is None or known.section == kind.section):
+        is_label_shared = counts[resource.type, _label(resource)] > 1
+        unique_modules = [
+            module for module in reversed(_enclosing_modules(resource)) if counts[resource.type, module] == 1
+        ]
+        for name in _candidate_names(resource, kind.word, is_label_shared, unique_modules):
+            namesake = draft.find(name)
+            if name not in taken_names and (namesake is None or namesake.section == kind.section):
                 break
         else:
             name = f"{kind.word}-{len(taken_names) + 1}"
@@ -59,6 +62,7 @@ def _candidate_names(resource: Resource, word: str, is_shared: bool, unique_modu
     scope = as_name(resource.scope)
     module = as_name(unique_modules[0]) if unique_modules else scope.rpartition(".")[2]
     is_generic = resource.label in _GENERIC_LABELS
+    # A generic label such as `this` says nothing, so prefer the name of the module or the name in the cloud.
     names = []
     if is_generic and module:
         names = [module, f"{module}-{word}"]

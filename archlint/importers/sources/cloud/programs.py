@@ -36,19 +36,24 @@ def _ecs_service_programs(cloud: Cloud) -> Iterator[Program]:
             for container in all_containers
             if container.get("essential").flag() is not False and not is_proxy(_image(container))
         ]
-        if app_containers and service.component is not None:
-            is_fronted = any(is_proxy(_image(container)) for container in all_containers)
-            others = (container for container in all_containers if container is not app_containers[0])
-            main, *sidecars = (
-                _ecs_program(service.component.name, service, container, cloud, is_fronted=is_fronted)
-                for container in (app_containers[0], *others)
-            )
-            expressions = [expression for task in tasks for expression in _image_expressions(task, containers(task))]
-            expression = expressions[all_containers.index(app_containers[0])]
-            yield replace(main, sidecars=tuple(sidecars), image_expression=expression)
+        if not app_containers or service.component is None:
+            continue
+
+        name = service.component.name
+        main_container = app_containers[0]
+        has_proxy = any(is_proxy(_image(container)) for container in all_containers)
+        main = _ecs_program(name, service, main_container, cloud, is_fronted=has_proxy)
+        sidecars = tuple(
+            _ecs_program(name, service, container, cloud, is_fronted=has_proxy)
+            for container in all_containers
+            if container is not main_container
+        )
+        expressions = [expression for task in tasks for expression in _image_expressions(task, containers(task))]
+        yield replace(main, sidecars=sidecars, image_expression=expressions[all_containers.index(main_container)])
 
 
 def _scheduled_task_programs(cloud: Cloud) -> Iterator[Program]:
+    """Yield the program of the first container of each ECS task that a schedule starts."""
     for name, target in cloud.scheduled:
         definition = target.get("ecs_target", "ecs_parameters").block().get("task_definition_arn")
         for task in task_definitions(definition, cloud):
@@ -75,26 +80,17 @@ def _lambda_programs(cloud: Cloud) -> Iterator[Program]:
         if function.component is not None:
             declared = function.at("environment").get("variables")
             variables = {name: _program_value(value) for name, value in declared.items()}
-            environment = Environment(variables, "file" if declared.is_hidden else "nothing")
+            # Unknown variables are treated like a missing env file, which may set any variable.
+            environment = Environment(variables, hidden="file" if declared.is_hidden else "nothing")
             name = function.component.name
-            build = Build(folder, code.origin, "") if (folder := code.text()) else None
+            folder = code.text()
+            build = Build(folder, code.origin, dockerfile="") if folder else None
             yield Program(name, function.origin, command=(), environment=environment, build=build, is_function=True)
 
 
 def _ecs_program(name: str, service: Resource, container: values.Value, cloud: Cloud, *, is_fronted: bool) -> Program:
     """Return the program of an ECS container: its image, command, environment and defaults."""
-    declared = container.get("environment")
-    secrets = container.get("secrets")
-    pairs = [*declared.blocks(), *secrets.blocks()]
-    variables = {pair.get("name").text() or "": _program_value(pair.get("value"), pair) for pair in pairs}
-    has_unknown_variables = declared.is_hidden or any(not pair.get("name").text() for pair in declared.blocks())
-    has_unknown_variables = has_unknown_variables or bool(container.get("environment_files", "environmentFiles"))
-    if has_unknown_variables:
-        environment = Environment(variables, "file")
-    elif secrets.is_hidden or "" in variables:  # "" is a secret whose name is unknown
-        environment = Environment(variables, "secret")
-    else:
-        environment = Environment(variables, "nothing")
+    environment = _ecs_environment(container)
     has_no_grace = service.is_unset(_START_GRACE) or service.get(_START_GRACE).integer() == 0
     return Program(
         name,
@@ -110,24 +106,45 @@ def _ecs_program(name: str, service: Resource, container: values.Value, cloud: C
     )
 
 
+def _ecs_environment(container: values.Value) -> Environment:
+    """Return an ECS container's variables and secrets. `hidden` says what may set further ones."""
+    declared = container.get("environment")
+    secrets = container.get("secrets")
+    pairs = [*declared.blocks(), *secrets.blocks()]
+    variables = {pair.get("name").text() or "": _program_value(pair.get("value"), pair) for pair in pairs}
+    has_unknown_variables = declared.is_hidden or any(not pair.get("name").text() for pair in declared.blocks())
+    has_unknown_variables = has_unknown_variables or bool(container.get("environment_files", "environmentFiles"))
+    if has_unknown_variables:
+        return Environment(variables, hidden="file")
+    if secrets.is_hidden or "" in variables:  # "" is a secret whose name is unknown
+        return Environment(variables, hidden="secret")
+    return Environment(variables, hidden="nothing")
+
+
 def _cloud_run_program(name: str, service: Resource, container: values.Value) -> Program:
     """Return the program of a Cloud Run container: its image, command and environment."""
     declared = container.get("env")
     variables = {pair.get("name").text() or "": _program_value(pair.get("value"), pair) for pair in declared.blocks()}
+    # "" is an unknown name. Unknown variables are treated like a missing env file, which may set any variable.
+    has_unknown_variables = declared.is_hidden or "" in variables
     return Program(
         name,
         service.origin,
         _image(container),
         entrypoint=_command_words(container.get("command")),
         command=_command_words(container.get("args")),
-        environment=Environment(variables, "file" if declared.is_hidden or "" in variables else "nothing"),
+        environment=Environment(variables, hidden="file" if has_unknown_variables else "nothing"),
         shares_its_node=False,
         image_expression=_image_expressions(service, [container])[0],
     )
 
 
 def _image_expressions(resource: Resource, all_containers: Iterable[values.Value]) -> list[ImageExpression]:
-    """Return the expression of the image of each container in a resource."""
+    """Return how each container's image is computed, so that unknown images can be compared.
+
+    Use the expressions that the importer recorded, or else the source text. If the recorded ones can't be paired with
+    the containers, return empty expressions, which identify nothing.
+    """
     images = [container.get("image") for container in all_containers]
     if resource.image_expressions is None:
         return [_written_expression(image) for image in images]
@@ -164,19 +181,25 @@ def _image(container: values.Value) -> str:
 
 
 def _with_repository(image: str, cloud: Cloud) -> str:
-    """Return the image with the name of its ECR repository added after the reference to that repository."""
+    """Insert the ECR repository's name: `${app.repository_url}:v1` becomes `${app.repository_url}/shop:v1`."""
     # The name of the repository tells which folder builds the image.
     match = _REPOSITORY.match(image)
-    repository = cloud.resource(match[1]) if match else None
+    if match is None:
+        return image
+    reference, repository_id = match.group(0, 1)
+    repository = cloud.resource(repository_id)
     name = repository.get("name", "repository_name").text() if repository else None
-    return f"{match[0]}/{name}{image[match.end() :]}" if match and name else image
+    return f"{reference}/{name}{image.removeprefix(reference)}" if name else image
 
 
 def _program_value(value: values.Value, pair: values.Value | None = None) -> Value:
     """Return a cloud value as a program's `Value`, with a marker for unknown text. `pair` gives a fallback origin."""
-    return Value(value.text() or UNKNOWN_TEXT, (value or pair or value).origin)
+    origin = pair.origin if not value and pair else value.origin
+    return Value(value.text() or UNKNOWN_TEXT, origin)
 
 
 def _command_words(command: values.Value) -> tuple[Value, ...] | None:
     """Return the words of a command or entry point, one unknown word if it is hidden, or None if it is not set."""
-    return (_program_value(command),) if command.is_hidden else tuple(map(_program_value, command.blocks())) or None
+    if command.is_hidden:
+        return (_program_value(command),)
+    return tuple(map(_program_value, command.blocks())) or None

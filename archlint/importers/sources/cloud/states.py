@@ -29,7 +29,7 @@ def relate(resource: Resource, component: Component, cloud: Cloud) -> None:
     definition = definition_of(resource)
     if resource.others:  # the definition after substitutions, or from a separate file
         definition = resource.others[0].embedded()
-    tasks = list(_task_states(definition, 0))
+    tasks = list(_task_states(definition, depth=0))
     is_express = resource.get("type", "state_machine_type").text() == "EXPRESS"
     longest = _LONGEST_EXPRESS if is_express else _LONGEST_STANDARD
     for task in tasks:
@@ -39,7 +39,7 @@ def relate(resource: Resource, component: Component, cloud: Cloud) -> None:
             value = resource.get(name)
             for target, other in cloud.components(value):
                 if target is not resource:
-                    _add_task_edge(component, target, other, value.origin, "")
+                    _add_task_edge(component, target, other, value.origin, action="")
 
 
 def definition_of(resource: Resource) -> Value:
@@ -63,6 +63,7 @@ def _relate_task(component: Component, task: Value, cloud: Cloud, seconds: int) 
     """Add the call or publish of one task, with its timeout and retries. `seconds` limits the whole execution."""
     resource = task.get("Resource")
     action = resource.template() or ""
+    # A service integration such as `sqs:sendMessage` names its target in the parameters.
     reference = resource if resource.targets() else task.get("Parameters", "Arguments")
     for target, other in cloud.components(reference):
         call = _add_task_edge(component, target, other, task.origin, action)
@@ -72,49 +73,49 @@ def _relate_task(component: Component, task: Value, cloud: Cloud, seconds: int) 
 
 
 def _add_task_edge(
-    component: Component, target: Resource, other: Component, origin: Origin, action: str
+    workflow: Component, target: Resource, target_component: Component, origin: Origin, action: str
 ) -> Statement | None:
-    """Add a publish to a topic or a call to `other`. Return the call if it is new, otherwise None."""
-    if other is component:
+    """Add a publish to a topic or a call to `target_component`. Return the call if it is new, otherwise None."""
+    if target_component is workflow:
         return None
     if is_topic(target):
-        component.item("publishes", topic_of(target), origin)
+        workflow.item("publishes", topic_of(target), origin)
         return None
     access = None
     if target.type == "aws_dynamodb_table" and action:
         access = "read" if _READS.search(action) else "write"
-    if component.holds("calls", other.name):
+    if workflow.holds("calls", target_component.name):
         return None
-    return component.call(other.name, origin, access=access)
+    return workflow.call(target_component.name, origin, access=access)
 
 
-def _state_retries(call: Statement, task: Value, seconds: int) -> None:
+def _state_retries(call: Statement, task: Value, execution_seconds: int) -> None:
     """Set the retries of a call from the task's retrier for all errors, or else from its first retrier."""
     retriers = list(task.get("Retry").blocks())
     catch_all = [
         retrier for retrier in retriers if {"States.ALL", "States.TaskFailed"} & set(retrier.get("ErrorEquals").texts())
     ]
-    chosen = (catch_all or retriers)[:1]
-    for retrier in chosen:
-        max_attempts = retrier.get("MaxAttempts")
-        # `MaxAttempts` counts retries, and is 3 by default.
-        retries = max_attempts.integer() if max_attempts else 3
-        if retries is None or retries < 0:
-            continue
-        retries_in_time = _retries_within(seconds, retries, retrier)
-        note = "including the first attempt" if retries_in_time == retries else "as many as fit into one execution"
-        call.state(
-            "retries.attempts", retries_in_time + 1, (max_attempts if max_attempts else retrier).origin.noted(note)
-        )
-        if retries == 0:
-            continue
-        interval = retrier.get("IntervalSeconds")
-        rate = retrier.get("BackoffRate").number()
-        call.state("retries.base", duration(interval.integer() or 1), (interval or retrier).origin)
-        call.state("retries.backoff", "fixed" if rate == 1 else "exponential", retrier.origin)
-        state_seconds(call, "retries.max", retrier.get("MaxDelaySeconds"))
-        jitter = retrier.get("JitterStrategy")
-        call.state("retries.jitter", {"FULL": "full", "NONE": "none"}.get(jitter.text() or ""), jitter.origin)
+    if not retriers:
+        return
+    retrier = (catch_all or retriers)[0]
+    max_attempts = retrier.get("MaxAttempts")
+    # `MaxAttempts` counts retries, and is 3 by default.
+    retries = max_attempts.integer() if max_attempts else 3
+    if retries is None or retries < 0:
+        return
+    retries_in_time = _retries_within(execution_seconds, retries, retrier)
+    note = "including the first attempt" if retries_in_time == retries else "as many as fit into one execution"
+    call.state("retries.attempts", retries_in_time + 1, (max_attempts or retrier).origin.noted(note))
+    if retries == 0:
+        return
+
+    interval = retrier.get("IntervalSeconds")
+    rate = retrier.get("BackoffRate").number()
+    call.state("retries.base", duration(interval.integer() or 1), (interval or retrier).origin)
+    call.state("retries.backoff", "fixed" if rate == 1 else "exponential", retrier.origin)
+    state_seconds(call, "retries.max", retrier.get("MaxDelaySeconds"))
+    jitter = retrier.get("JitterStrategy")
+    call.state("retries.jitter", {"FULL": "full", "NONE": "none"}.get(jitter.text() or ""), jitter.origin)
 
 
 def _retries_within(seconds: float, max_retries: int, retrier: Value) -> int:

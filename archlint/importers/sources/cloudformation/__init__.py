@@ -55,6 +55,7 @@ def choose(repository: Repository, files: Mapping[str, SourceFile], draft: Draft
 
 
 def draft_from(sources: Sources, draft: Draft) -> None:
+    """Write the production resources of all templates into the draft, and record what was left out or unread."""
     from archlint.importers.sources.cloudformation.provenance import provenance_of
     from archlint.importers.sources.cloudformation.templates import templates_of
     from archlint.importers.sources.cloudformation.unexpanded import skip_unexpanded_parts
@@ -70,7 +71,9 @@ def draft_from(sources: Sources, draft: Draft) -> None:
             if name in non_production:
                 draft.production.hidden.append(address)
             else:
-                _add_resource(template, name, part, cloud, serverless, is_only=len(templates) == 1).address = address
+                resource = _add_resource(template, name, part, cloud, serverless, is_only=len(templates) == 1)
+                resource.address = address
+                # Tracing the inputs of the resource's unknown settings is deferred until they are needed.
                 tracers_of(draft.production)[address] = partial(provenance_of, part, template)
         conditional = (name for name, part in template.part["Resources"].items() if part["Condition"])
         draft.production.conditional += (_address_of(template, path, name) for name in conditional)
@@ -100,8 +103,10 @@ def _resources_of_other_environments(template: Template, sources: Sources) -> li
         """Describe a resource for the choice of an environment: its name, type and tags."""
         type = resources[name]["Type"].text() or ""
         words = "-".join(words_of_name(name))
-        runs = canonical(sam.TYPES.get(type, type)) in KINDS
-        return Member(path, "CloudFormation resource", words, type, runs, lambda: tags(name))
+        is_component = canonical(sam.TYPES.get(type, type)) in KINDS
+        return Member(
+            path, "CloudFormation resource", name=words, sort=type, runs=is_component, tags=lambda: tags(name)
+        )
 
     unconditional = ((template.file, name) for name, part in resources.items() if not part["Condition"])
     return sources.others_in(unconditional, member)
@@ -151,10 +156,16 @@ def _is_custom_or_macro(resource: Resource) -> bool:
 def _scope_name(template: Template) -> str:
     """Return the name that distinguishes a template's resources: its name in the parent stack, or its file's name."""
     if template.parent is not None:
-        return f"{_scope_name(template.parent)}{template.nested_as}" if template.parent.is_copy else template.nested_as
+        # A parent that is nested several times has children of the same name in each use.
+        prefix = _scope_name(template.parent) if template.parent.is_copy else ""
+        return f"{prefix}{template.nested_as}"
+    if label := template.part[LABEL].text():
+        return label
     path = PurePath(template.file.name)
     stem = path.stem.removesuffix(".template")
-    return template.part[LABEL].text() or (path.parent.name if stem == "template" else "") or stem
+    if stem == "template" and path.parent.name:  # `orders/template.yaml` is named after its folder
+        return path.parent.name
+    return stem
 
 
 def _add_start_script(properties: Part, script: Part) -> None:
@@ -177,18 +188,27 @@ def _add_resource(
     resource = Resource(
         template.id(name), canonical(sam.TYPES.get(type, type)), label, scope, body, part.origin, is_complete=True
     )
-    resource.ignored = ()
-    resource.creates_first = True
-    resource.stack = template.part[STACK].text()
-    resource.calls = tuple(outer.part["Resources"][inner.nested_as].origin for outer, inner in pairwise(template.line))
-    is_certain = not part["Condition"] or template.condition(part["Condition"].text() or "") is True
-    resource.guess = None if is_certain else Guess.UNDECIDED
-    if part["DeletionPolicy"] or part["UpdateReplacePolicy"] or part["UpdatePolicy"]:
-        resource.policies = Value(template.resolved(without(part, "Properties")), cloud)
+    _set_deploy_behaviour(resource, part, template, cloud)
     resource.physical = next((text for key in _NAMES if (text := Value(body.part[key], cloud).text())), None)
     cloud.add(resource)
     serverless.keep(resource, type, template.resolved(part["Connectors"]), template, cloud)
     return resource
+
+
+def _set_deploy_behaviour(resource: Resource, part: Part, template: Template, cloud: Cloud) -> None:
+    """Record how CloudFormation deploys a resource: in which stack, under which condition and with which policies."""
+    # CloudFormation applies every change, and creates a replacement before it deletes the old resource.
+    resource.ignored = ()
+    resource.creates_first = True
+    resource.stack = template.part[STACK].text()
+    # Where each nested stack on the way to this template is declared.
+    resource.calls = tuple(
+        outer.part["Resources"][inner.nested_as].origin for outer, inner in pairwise(template.ancestry)
+    )
+    is_certain = not part["Condition"] or template.condition(part["Condition"].text() or "") is True
+    resource.guess = None if is_certain else Guess.UNDECIDED
+    if part["DeletionPolicy"] or part["UpdateReplacePolicy"] or part["UpdatePolicy"]:
+        resource.policies = Value(template.resolved(without(part, "Properties")), cloud)
 
 
 IMPORTER = Importer(

@@ -51,10 +51,11 @@ def note_values_from_other_stacks(template: Template, draft: Draft) -> None:
 def _keys_from_other_stacks(part: Part, key: str, template: Template) -> Iterator[str]:
     """Yield the keys at or below `part` whose values come from an unknown stack or from SSM."""
     function, argument = function_of(part.value) or ("", None)
-    is_parameter = function == "Ref" and "SSM" in (template.part["Parameters"][str(argument)]["Type"].text() or "")
-    if function in ("ImportValue", "GetStackOutput") or is_parameter:
+    is_ssm_parameter = function == "Ref" and "SSM" in (template.part["Parameters"][str(argument)]["Type"].text() or "")
+    if function in ("ImportValue", "GetStackOutput") or is_ssm_parameter:
         value = template.resolved(part).value
-        if isinstance(value, Link) and not value.targets:
+        is_unresolved = isinstance(value, Link) and not value.targets
+        if is_unresolved:
             yield key
     elif "{{resolve:ssm:" in (part.text() or ""):
         yield key

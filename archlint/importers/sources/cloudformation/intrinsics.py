@@ -28,13 +28,17 @@ class Scope(Protocol):
     def named(self, name: str) -> Any:
         """Return what `Ref` gives for a name: a parameter's value, a `Link` to a resource, `UNKNOWN` or `NOTHING`."""
 
-    def attribute(self, name: str, attribute: str) -> Any: ...
+    def attribute(self, name: str, attribute: str) -> Any:
+        """Return what `Fn::GetAtt` gives for a resource's attribute."""
 
-    def mapped(self, table: str, first: str, second: str) -> Any: ...
+    def mapped(self, table: str, first: str, second: str) -> Any:
+        """Return the entry of `Mappings` that `Fn::FindInMap` gives for these three keys."""
 
-    def condition(self, name: str) -> bool | None: ...
+    def condition(self, name: str) -> bool | None:
+        """Return whether the named condition is true, or None if that is unknown."""
 
-    def imported(self, name: str) -> Any: ...
+    def imported(self, name: str) -> Any:
+        """Return what `Fn::ImportValue` gives for an export name."""
 
     def place_of(self, value: Any) -> Part | None:
         """Return the parameter or mapping entry that a function reads, where a user would change its result."""
@@ -60,6 +64,7 @@ def resolve(value: Any, scope: Scope, depth: int = 0) -> Any:
     """Return the value with its intrinsic functions evaluated. Positions in the file are kept."""
     if depth > MAX_DEPTH or isinstance(value, Unknown):
         return UNKNOWN
+    # A pipeline replaces tokens such as `__NAME__` before deploying, so those parts of a text are unknown.
     if isinstance(value, str) and TOKEN.search(value):
         return UNKNOWN if TOKEN.fullmatch(value) else resolve(TOKEN.sub(UNKNOWN_TEXT, value), scope, depth)
     if isinstance(value, str) and UNKNOWN_TEXT in value:
@@ -79,6 +84,7 @@ def resolve(value: Any, scope: Scope, depth: int = 0) -> Any:
 
 
 def _resolve_mapping(value: Fields, scope: Scope, depth: int) -> Fields:
+    """Return the mapping with each value resolved and its source position kept. `AWS::NoValue` entries are dropped."""
     resolved = Fields()
     resolved.files = None if value.files is None else dict(value.files)
     for key, inner in value.items():
@@ -94,12 +100,15 @@ def _resolve_mapping(value: Fields, scope: Scope, depth: int) -> Fields:
 
 
 def _resolve_list(value: Items, scope: Scope, depth: int) -> Items:
+    """Return the list with each item resolved and its source position kept. `AWS::NoValue` items are dropped."""
     resolved = Items()
     for index, inner in enumerate(value):
         evaluated = resolve(inner, scope, depth)
-        if evaluated is not NOTHING and value.places is not None and index in value.places:
+        if evaluated is NOTHING:
+            continue
+        if value.places is not None and index in value.places:  # the item was added from elsewhere
             resolved.add(value.places[index].with_value(evaluated))
-        elif evaluated is not NOTHING:
+        else:
             resolved.append(evaluated)
             resolved.values_at.append(value.values_at[index])
     return resolved
@@ -147,9 +156,10 @@ def _evaluate_sub(argument: Any, scope: Scope, depth: int) -> Any:
 
 def _placeholder_value(match: re.Match[str], variables: Mapping[str, Any], scope: Scope) -> Any:
     """Return the value of one `${...}` placeholder of `Fn::Sub`. `${!x}` is the literal `${x}`."""
-    name = match[2].strip()
-    if match[1]:
-        return f"${{{match[2]}}}"
+    escape_mark, content = match.groups()
+    if escape_mark:
+        return "${" + content + "}"
+    name = content.strip()
     if name in variables:
         return variables[name]
     resource, dot, attribute = name.partition(".")
@@ -192,6 +202,11 @@ def substituted(value: Any, variables: Mapping[str, Any]) -> Any:
         return changed
     if not isinstance(value, str | Link):
         return value
+    return _substituted_text(value, variables)
+
+
+def _substituted_text(value: str | Link, variables: Mapping[str, Any]) -> str | Link:
+    """Replace each `${Name}` in a text. The result is a `Link` if it refers to resources or has placeholders left."""
     text, targets = (value.text, list(value.targets)) if isinstance(value, Link) else (value, [])
     if "${" not in text:
         return value
@@ -205,12 +220,14 @@ def substituted(value: Any, variables: Mapping[str, Any]) -> Any:
 
 
 def _evaluate_join(argument: Any, scope: Scope, depth: int) -> Any:
+    """Evaluate `Fn::Join: [separator, list]`. An unresolved list (a `Link`) is returned as it is."""
     if not isinstance(argument, list) or len(argument) != 2 or not isinstance(argument[0], str):
         return UNKNOWN
-    pieces = resolve(argument[1], scope, depth)
+    separator, items = argument
+    pieces = resolve(items, scope, depth)
     if isinstance(pieces, Link):
         return pieces
-    return join_pieces(list(pieces), argument[0]) if isinstance(pieces, list) else UNKNOWN
+    return join_pieces(list(pieces), separator) if isinstance(pieces, list) else UNKNOWN
 
 
 def _evaluate_select(argument: Any, scope: Scope, depth: int) -> Any:
@@ -229,13 +246,17 @@ def _evaluate_select(argument: Any, scope: Scope, depth: int) -> Any:
 
 
 def _evaluate_split(argument: Any, scope: Scope, depth: int) -> Any:
-    if not isinstance(argument, list) or len(argument) != 2 or not isinstance(argument[0], str) or not argument[0]:
+    """Evaluate `Fn::Split: [separator, text]`. Each piece gets the text's position in the file."""
+    if not isinstance(argument, list) or len(argument) != 2:
         return UNKNOWN
-    text = resolve(argument[1], scope, depth)
+    separator, source = argument
+    if not isinstance(separator, str) or not separator:
+        return UNKNOWN
+    text = resolve(source, scope, depth)
     if isinstance(text, Link):  # a piece of an address still names its resource
         return Link(UNKNOWN.text, text.targets)
     span = argument.values_at[1] if isinstance(argument, Items) else (0, 0)
-    return list_at_span(text.split(argument[0]), span) if isinstance(text, str) else UNKNOWN
+    return list_at_span(text.split(separator), span) if isinstance(text, str) else UNKNOWN
 
 
 def _evaluate_if(argument: Any, scope: Scope, depth: int) -> Any:

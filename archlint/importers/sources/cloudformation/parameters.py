@@ -33,16 +33,7 @@ _PARAMETER_FILE_WORDS = word_set("file of parameters")
 
 def production_templates(repository: Repository, files: Mapping[str, SourceFile]) -> Iterator[SourceFile]:
     """Yield the templates of production, each with its parameters."""
-    templates: dict[str, Part] = {}
-    for path in repository.select(files, FORM):
-        template = next(filter(is_template, files[path].documents))
-        names = [name for section in ("Resources", "Parameters") for name, _ in template[section].items()]
-        if repository.keeps(Template(path, FORM, names)):
-            templates[path] = template
-    restricted = (
-        RestrictedToEnvironments(path, FORM, _allowed_environments(template)) for path, template in templates.items()
-    )
-    templates = {kept.path: templates[kept.path] for kept in repository.keep(restricted)}
+    templates = _select_templates(repository, files)
     parameter_files = _parameter_files(repository, templates)
     from_var_files: Parameters = {}
     if templates:
@@ -54,6 +45,8 @@ def production_templates(repository: Repository, files: Mapping[str, SourceFile]
         definitions = [definition_of(resource).text() for resource in template["Resources"].values()]
         definition_paths = [repository.resolve(posixpath.dirname(path), name) for name in definitions if name]
         repository.claim([definition for definition in definition_paths if definition])
+
+        # Later sources override earlier ones.
         environment = _environment_parameters(repository, template)
         values = environment | _parameters_from_samconfig(repository, path)
         values |= _choose_parameters(repository, parameter_files.get(path, {}))
@@ -63,14 +56,30 @@ def production_templates(repository: Repository, files: Mapping[str, SourceFile]
         yield DeployedTemplate(files[path], values)
 
 
+def _select_templates(repository: Repository, files: Mapping[str, SourceFile]) -> dict[str, Part]:
+    """Return the templates that selection keeps, first by their names and then by the environments they allow."""
+    templates: dict[str, Part] = {}
+    for path in repository.select(files, FORM):
+        template = next(filter(is_template, files[path].documents))
+        names = [name for section in ("Resources", "Parameters") for name, _ in template[section].items()]
+        if repository.keeps(Template(path, FORM, names)):
+            templates[path] = template
+    restricted = (
+        RestrictedToEnvironments(path, FORM, _allowed_environments(template)) for path, template in templates.items()
+    )
+    return {kept.path: templates[kept.path] for kept in repository.keep(restricted)}
+
+
 def _allowed_environments(template: Part) -> list[str]:
     """Return the values that a template allows for the parameter of its own environment; none if it allows any."""
     for name, parameter in template["Parameters"].items():
-        # `SourceEnvironment` may name another environment than that of the stack.
-        if environments.names_environment("-".join(word for word in words_of_name(name) if word not in _FILLERS)):
-            if choice := _CHOICE_OF_WORDS.fullmatch(parameter["AllowedPattern"].text() or ""):
-                return choice[1].split("|")
-            return [item.text() or "" for item in parameter["AllowedValues"].each()]
+        # Match the whole name, because a parameter like `SourceEnvironment` needn't be about this stack.
+        significant_words = [word for word in words_of_name(name) if word not in _FILLERS]
+        if not environments.names_environment("-".join(significant_words)):
+            continue
+        if choice := _CHOICE_OF_WORDS.fullmatch(parameter["AllowedPattern"].text() or ""):  # such as `dev|prod`
+            return choice[1].split("|")
+        return [item.text() or "" for item in parameter["AllowedValues"].each()]
     return []
 
 
@@ -110,6 +119,7 @@ def _parameter_files(repository: Repository, templates: Mapping[str, Part]) -> d
     if any(declared.values()):
         for path in repository.named(*DATA_FILES):
             words = _words_in_path(path)
+            # Only open files whose path mentions parameters or an environment.
             if _PARAMETER_FILE_WORDS.isdisjoint(words) and not any(map(environments.kind_of, words)):
                 continue
             values = _parameters_in(next(iter(repository.documents(path)), None))
@@ -172,29 +182,41 @@ def _parameters_from_samconfig(repository: Repository, template: str) -> Paramet
         for name, commands in config.items():
             if not (name == "default" or _is_environment_name(name) or repository.wanted.matches(name)):
                 continue  # a developer's personal section
-            for command in ("global", "deploy"):
-                overrides = commands.at(command, "parameters", "parameter_overrides")
-                for part in (overrides, *overrides.each()):
-                    values = _parse_assignments(part, words_of([part.text() or ""])) | dict(part.items())
-                    if values:
-                        alternatives[name] = alternatives.get(name, {}) | values
+            if values := _parameter_overrides(commands):
+                alternatives[name] = alternatives.get(name, {}) | values
     return _choose_parameters(repository, alternatives)
 
 
+def _parameter_overrides(commands: Part) -> Parameters:
+    """Return the overrides in one `samconfig` section: `Name=value` text, a mapping, or a list of those."""
+    values: Parameters = {}
+    for command in ("global", "deploy"):
+        overrides = commands.at(command, "parameters", "parameter_overrides")
+        for part in (overrides, *overrides.each()):
+            values |= _parse_assignments(part, words_of([part.text() or ""])) | dict(part.items())
+    return values
+
+
 def _environment_parameters(repository: Repository, template: Part) -> Parameters:
-    """Return the parameters that select an environment, each set to the wanted environment."""
+    """Return the parameters that select an environment, each set to the wanted environment.
+
+    A parameter selects one if its name says so, or if at least two of its possible values are environment names.
+    Possible values are its default and its `AllowedValues`, or else those that conditions and mappings expect.
+    """
     parameters: Parameters = {}
-    used = list(_values_in_use(template.value, template)) if template["Parameters"] else []
+    expected_values = list(_values_in_use(template.value, template)) if template["Parameters"] else []
     for name, parameter in template["Parameters"].items():
         allowed = [text for item in parameter["AllowedValues"].each() if (text := item.text())]
-        known = allowed or [value for other, value in used if other == name]
+        known = allowed or [value for other, value in expected_values if other == name]
         default = parameter["Default"].text() or ""
         if is_set_by_pipeline(default):
             default = ""
         choices = list(dict.fromkeys(filter(None, (default, *known))))
+
         environment_names = [choice for choice in choices if _is_environment_name(choice)]
         if not _is_environment_parameter(name) and len(environment_names) < 2:
             continue
+
         chosen = default if repository.wanted.matches(default) else repository.choose(choices)
         # Any value is allowed and all known values name environments, so use the wanted one's name.
         if chosen is None and not allowed and environment_names == choices:

@@ -100,8 +100,10 @@ class Serverless:
         variables = {name: value.part.value for name, value in resource.get("DefinitionSubstitutions").items()}
         part = self._definition_to_substitute(resource, template)
         if part is not None:
-            spans = (part.origin.start, part.origin.end), (part.value_origin.start, part.value_origin.end)
-            resource.others.append(Value(Part(part.file, substituted(part.value, variables), *spans), cloud))
+            key_span = (part.origin.start, part.origin.end)
+            value_span = (part.value_origin.start, part.value_origin.end)
+            definition = Part(part.file, substituted(part.value, variables), key_span, value_span)
+            resource.others.append(Value(definition, cloud))
 
     def _definition_to_substitute(self, resource: Resource, template: Template) -> Part | None:
         """Return a state machine's definition from its file, or the inline one if it has substitutions; else None."""
@@ -196,7 +198,15 @@ def _draft_polled_event(event: _Event) -> None:
     """Draft that the function consumes a queue or stream, which Lambda polls for it."""
     properties = event.properties
     is_stream = event.type in ("Kinesis", "DynamoDB")
-    polling = Resource(event.name, "aws_lambda_event_source_mapping", event.name, "", properties, event.origin, True)
+    polling = Resource(
+        event.name,
+        "aws_lambda_event_source_mapping",
+        label=event.name,
+        scope="",
+        body=properties,
+        origin=event.origin,
+        is_complete=True,
+    )
     source = properties.get("Queue", "Stream", "Broker", "Cluster")
     aws_messaging.consume_by_mapping(event.component, source, polling, event.cloud, event.draft, is_stream=is_stream)
 
@@ -212,12 +222,15 @@ def _draft_sns_event(event: _Event) -> None:
     elif sqs_subscription and sqs_subscription.flag() is not False:
         message = f"ignored the queue that SAM creates in front of '{event.component.name}'"
         event.draft.note(message, sqs_subscription.origin, kind="implicit-queue", subjects=[event.component.name])
+
+    # With a queue in between, the queue subscribes to the topic instead of the function.
     subscriber = (queue and queue.component) or event.component
     item = topics.consume(subscriber, topic, event.origin, event.cloud) if topic is not None else None
+
     policy = event.properties.get("RedrivePolicy")
-    target = event.cloud.single(policy, "aws_sqs_queue")
-    if item is not None and target is not None and queue is None:
-        item.state("dead_letter", topics.topic_of(target), policy.origin)
+    dead_letter_queue = event.cloud.single(policy, "aws_sqs_queue")
+    if item is not None and dead_letter_queue is not None and queue is None:
+        item.state("dead_letter", topics.topic_of(dead_letter_queue), policy.origin)
 
 
 def _draft_s3_event(event: _Event) -> None:
@@ -246,7 +259,13 @@ def _draft_schedule_event(event: _Event) -> None:
         return
     expression = properties.get("Schedule", "ScheduleExpression")
     aws_events.draft_scheduled_job(
-        f"{event.resource.label}-{event.name}", "", expression, [], event.cloud, event.draft, event.component
+        label=f"{event.resource.label}-{event.name}",
+        scope="",
+        expression=expression,
+        targets=[],
+        cloud=event.cloud,
+        draft=event.draft,
+        started=event.component,
     )
 
 
@@ -258,14 +277,15 @@ def _draft_api_event(event: _Event) -> None:
     gateway = event.cloud.single(api_id, "aws_api_gateway_rest_api", "aws_apigatewayv2_api")
     if gateway is None and not api_id:
         name = event.template.id("ServerlessRestApi" if is_rest else "ServerlessHttpApi")
-        shared = event.template.resolved(event.template.part["Globals"]["Api" if is_rest else "HttpApi"])
+        global_settings = event.template.resolved(event.template.part["Globals"]["Api" if is_rest else "HttpApi"])
         tier = "rest" if is_rest else "http"
         gateway = aws_entries.implicit_gateway(
-            name, tier, event.origin, Value(shared, event.cloud), event.cloud, event.draft
+            name, tier, event.origin, Value(global_settings, event.cloud), event.cloud, event.draft
         )
     if gateway is None or gateway.component is None:
         return
-    if gateway.get("definition_body"):  # it says how requests are passed on
+
+    if gateway.get("definition_body"):  # the OpenAPI definition, not the event, says whether the gateway waits
         event.cloud.lead(gateway, event.resource, event.origin)
     else:
         aws_entries.route_requests(gateway, event.resource, properties, event.origin, event.cloud)
@@ -347,15 +367,17 @@ def _draft_permitted_use(
     source: Resource, component: Component, target: Resource, permissions: list[str | None], part: Part, cloud: Cloud
 ) -> None:
     """Draft the publish, consume, call or other access that a connector's permissions give a component."""
-    allowed = permissions[0].lower() if len(permissions) == 1 and permissions[0] in ("Read", "Write") else None
+    sole_access = permissions[0].lower() if len(permissions) == 1 and permissions[0] in ("Read", "Write") else None
     assert target.component is not None
     if topics.is_topic(target):
         if "Write" in permissions:
             component.item("publishes", topics.topic_of(target), part.origin)
         if "Read" in permissions:
             topics.consume(component, target, part.origin, cloud)
-    elif target.component is not component and target.component.section in ("services", "datastores", "caches"):
-        if not component.holds("calls", target.component.name):
-            component.call(target.component.name, part.origin, access=allowed)
-    elif target.component is not component:
-        access.relate_by_grant(source, component, Grant((), Value(part, cloud)), cloud)
+    elif target.component is component:
+        return
+    elif target.component.section not in ("services", "datastores", "caches"):
+        grant_without_actions = Grant((), Value(part, cloud))
+        access.relate_by_grant(source, component, grant_without_actions, cloud)
+    elif not component.holds("calls", target.component.name):
+        component.call(target.component.name, part.origin, access=sole_access)

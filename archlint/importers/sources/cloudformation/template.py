@@ -35,10 +35,10 @@ class Template:
         self.part = part
         self.prefix = prefix
         self._exports = exports
-        self._chosen = chosen
-        self.given: dict[str, Any] = {}
+        self._deployment_parameters = chosen
+        self.parent_parameters: dict[str, Any] = {}
         self.variable_inputs: Mapping[Origin, Sequence[Part]] = {}
-        """As in `DeployedTemplate`."""
+        """For a template converted from another format: what the unresolved variables at each place may read."""
         self.parent: Template | None = None
         self.nested_as = ""
         self.is_copy = False
@@ -51,18 +51,18 @@ class Template:
         return self.part.file
 
     @property
-    def line(self) -> list[Template]:
+    def ancestry(self) -> list[Template]:
         """Return the chain of templates from the outermost parent down to this one."""
-        return [*self.parent.line, self] if self.parent else [self]
+        return [*self.parent.ancestry, self] if self.parent else [self]
 
     @property
     def stacks(self) -> tuple[tuple[str, None], ...]:
-        """Return the names of the nested stacks that lead to this template, as the modules of an address."""
-        return tuple((template.nested_as, None) for template in self.line[1:])
+        """Return the nested stacks that lead to this template, as (name, instance key) pairs. Stacks have no key."""
+        return tuple((template.nested_as, None) for template in self.ancestry[1:])
 
     def copy(self, prefix: str) -> Template:
         """Return a new template for a further use of the same nested file."""
-        template = Template(self.part, prefix, self._exports, self._chosen)
+        template = Template(self.part, prefix, self._exports, self._deployment_parameters)
         template.is_copy = True
         return template
 
@@ -107,14 +107,17 @@ class Template:
 
     def chosen_or_default(self, name: str) -> Part:
         """Return the chosen value of a parameter, or else its default."""
-        return (self._chosen or {}).get(name) or self.part["Parameters"][name]["Default"]
+        return (self._deployment_parameters or {}).get(name) or self.part["Parameters"][name]["Default"]
 
     def place_of(self, value: Any, depth: int = 0) -> Part | None:
-        """Return the parameter value or mapping entry that a function reads, or None. Only for deployed templates."""
+        """Return the parameter value or mapping entry that a `Ref`, `Fn::FindInMap` or decided `Fn::If` reads.
+
+        Return None for other values, for a parameter from the parent stack, and if no deployment chose the parameters.
+        """
         name, argument = function_of(value) or ("", None)
-        if self._chosen is None or depth > MAX_DEPTH:
+        if self._deployment_parameters is None or depth > MAX_DEPTH:
             return None
-        if name == "Ref" and isinstance(argument, str) and argument not in self.given:
+        if name == "Ref" and isinstance(argument, str) and argument not in self.parent_parameters:
             return self.chosen_or_default(argument) or None
         if name == "FindInMap" and isinstance(argument, list):
             keys = [str(resolve(key, self, depth + 1)) for key in argument[:3]]
@@ -129,15 +132,17 @@ class Template:
     def _parameter_value(self, name: str) -> Any:
         """Return a parameter's value from the parent stack, the deployment or its default, or `UNKNOWN`."""
         parameter = self.part["Parameters"][name]
-        if name in self.given:
-            return self.given[name]
+        if name in self.parent_parameters:
+            return self.parent_parameters[name]
         default = self.chosen_or_default(name)
         type = parameter["Type"].text() or ""
-        if parameter["NoEcho"].flag():
+        if parameter["NoEcho"].flag():  # a secret
             return UNKNOWN
-        text = "" if default.value == "" and self._chosen is not None else default.text()
+
+        # An empty value only counts as known if the parameters of a deployment were chosen.
+        text = "" if default.value == "" and self._deployment_parameters is not None else default.text()
         if type.startswith("AWS::SSM") and text and text.startswith("/aws/service/"):
-            return Link(f"${{{text}}}")  # not known, but the path says which image it is
+            return Link(f"${{{text}}}")  # unknown, but this public SSM path shows the machine image
         if text is None or type.startswith("AWS::SSM") or is_set_by_pipeline(text) or TOKEN.search(text):
             return UNKNOWN
         if type.startswith(("List<", "CommaDelimitedList")):

@@ -21,13 +21,14 @@ def templates_of(sources: Sources) -> list[Template]:
     """Return a template for each use of a file, with nested stacks and exports linked."""
     exports = Exports()
     documents = [(file, part) for file in sources.files for part in file.documents if is_template(part)]
-    templates = [
-        Template(part, str(index), exports, file.parameters if isinstance(file, DeployedTemplate) else None)
-        for index, (file, part) in enumerate(documents)
-    ]
-    for template, (file, _) in zip(templates, documents, strict=True):
+    templates: list[Template] = []
+    for index, (file, part) in enumerate(documents):
+        parameters = file.parameters if isinstance(file, DeployedTemplate) else None
+        template = Template(part, prefix=str(index), exports=exports, chosen=parameters)
         if isinstance(file, DeployedTemplate):
             template.variable_inputs = file.variable_inputs
+        templates.append(template)
+    # Linking appends nested templates to the list, so this loop visits them too.
     for parent in templates:
         _link_nested_stacks(parent, templates, exports, sources)
     for template in templates:
@@ -61,9 +62,8 @@ def _link_nested_stacks(parent: Template, templates: list[Template], exports: Ex
             skip_nested_stack(resource, f"can't be read ({error})", parent, sources)
             continue
         for part in documents:
-            child = next((template for template in templates if template.file is file), None) or _append_template(
-                part, templates, exports
-            )
+            already_read = next((template for template in templates if template.file is file), None)
+            child = already_read or _append_template(part, templates, exports)
             _nest_child(parent, name, resource, child, templates)
         if name not in parent.children:
             skip_nested_stack(resource, "is invalid, circular or nested too often", parent, sources)
@@ -71,19 +71,18 @@ def _link_nested_stacks(parent: Template, templates: list[Template], exports: Ex
 
 def _nest_child(parent: Template, name: str, resource: Part, child: Template, templates: list[Template]) -> None:
     """Make `child` a nested stack of `parent` and pass its parameters. Use a copy if it already has a parent."""
-    if (
-        name in parent.children
-        or any(ancestor.part is child.part for ancestor in parent.line)
-        or len(templates) > _MAX_STACKS
-    ):
+    if name in parent.children:
+        return
+    is_circular = any(ancestor.part is child.part for ancestor in parent.ancestry)
+    if is_circular or len(templates) > _MAX_STACKS:
         return
     if child.parent is not None:
-        child = child.copy(str(len(templates)))
+        child = child.copy(prefix=str(len(templates)))
         templates.append(child)
     parent.children[name] = child
     child.parent = parent
     child.nested_as = name
-    child.given = parent.parameters_for(resource["Properties"]["Parameters"])
+    child.parent_parameters = parent.parameters_for(resource["Properties"]["Parameters"])
 
 
 def _template_at_url(location: Part, parent: Template, templates: list[Template]) -> Template | None:
@@ -114,6 +113,7 @@ def _template_at_url(location: Part, parent: Template, templates: list[Template]
 def _is_read_separately(location: Part, parent: Template, templates: list[Template]) -> bool:
     """Return whether a URL has an unknown start, and the rest is the path of another template."""
     url = parent.resolved(location).value
+    # Take what follows the last placeholder: `${Bucket}/stacks/db.yaml` gives `stacks/db.yaml`.
     ending = url.text.rpartition("}")[2].lstrip("/") if isinstance(url, Link) else ""
     others = (template for template in templates if template.part is not parent.part)
     return any(f"/{template.file.name}".endswith(f"/{ending}") for template in others)

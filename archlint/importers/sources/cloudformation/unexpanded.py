@@ -23,30 +23,41 @@ _API_DEFINITIONS = ("DefinitionBody", "Body")
 
 
 def skip_unexpanded_parts(template: Template, sources: Sources) -> None:
+    """Record the parts of a template that archlint can't read: loops, macros, modules and unsupported types."""
     for name, part in template.part["Resources"].items():
         if name.startswith("Fn::"):
             _skip_generator(part, template, sources)
     _skip_macro_attributes(template, sources)
     resources = dict(template.resources())
     for resource in resources.values():
-        type = resource["Type"].text() or ""
-        if type.endswith("::MODULE"):
-            _skip_generator(resource, template, sources)
-        elif is_unsupported(canonical(sam.TYPES.get(type, type))):
-            reason = f"archlint doesn't support `{type}`"
-            lines = _extent_of(resource, template)
-            gap = Gap(resource.file.name, "", reason, REVIEW_ADVICE, name=str(resource.name), fed_by=lines)
-            sources.skip(replace(gap, is_auxiliary=is_auxiliary("resource", type)))
-        for event in filter(sam.is_unsupported_event, resource.at("Properties", "Events").values()):
-            reason = f"archlint doesn't support the type of the event '{event.name}'"
-            sources.skip(Gap.in_lines(_extent_of(event, template), reason, key=f"{resource.name}.{event.name}"))
+        _skip_if_unsupported(resource, template, sources)
     if any(key in template.file.text for key in _TRANSFORMS):
-        sections = [part for name, part in template.part.items() if name not in ("Resources", "Metadata")]
-        for part in (*sections, *resources.values()):
-            for macro in _macros_in(part):
-                lines = _extent_of(macro, template) | _included_file(macro, template, sources)
-                reason = "archlint doesn't expand `Fn::Transform`"
-                sources.skip(Gap.in_lines(lines, reason, _PROCESSED_ADVICE, key=f"{part.name}.Transform"))
+        _skip_transforms(resources, template, sources)
+
+
+def _skip_if_unsupported(resource: Part, template: Template, sources: Sources) -> None:
+    """Record a resource as unread if it is a module or has an unsupported type, and likewise its SAM events."""
+    type = resource["Type"].text() or ""
+    if type.endswith("::MODULE"):
+        _skip_generator(resource, template, sources)
+    elif is_unsupported(canonical(sam.TYPES.get(type, type))):
+        reason = f"archlint doesn't support `{type}`"
+        lines = _extent_of(resource, template)
+        gap = Gap(resource.file.name, "", reason, REVIEW_ADVICE, name=str(resource.name), fed_by=lines)
+        sources.skip(replace(gap, is_auxiliary=is_auxiliary("resource", type)))
+    for event in filter(sam.is_unsupported_event, resource.at("Properties", "Events").values()):
+        reason = f"archlint doesn't support the type of the event '{event.name}'"
+        sources.skip(Gap.in_lines(_extent_of(event, template), reason, key=f"{resource.name}.{event.name}"))
+
+
+def _skip_transforms(resources: dict[str, Part], template: Template, sources: Sources) -> None:
+    """Record each `Fn::Transform` in the resources and in the template's other sections as unread."""
+    sections = [part for name, part in template.part.items() if name not in ("Resources", "Metadata")]
+    for part in (*sections, *resources.values()):
+        for macro in _macros_in(part):
+            lines = _extent_of(macro, template) | _included_file(macro, template, sources)
+            reason = "archlint doesn't expand `Fn::Transform`"
+            sources.skip(Gap.in_lines(lines, reason, _PROCESSED_ADVICE, key=f"{part.name}.Transform"))
 
 
 def skip_nested_stack(stack: Part, problem: str, template: Template, sources: Sources) -> None:
@@ -77,7 +88,8 @@ def _skip_macro_attributes(template: Template, sources: Sources) -> None:
     if macros:
         for name, resource in template.resources():
             type = resource["Type"].text() or ""
-            form = "template section" if canonical(sam.TYPES.get(type, type)) in KINDS else ""
+            is_component = canonical(sam.TYPES.get(type, type)) in KINDS
+            form = "template section" if is_component else ""  # reports only list gaps that have a form
             for key, attribute in resource.items():
                 if not key.isalnum() or key in word_set("attribute of a CloudFormation resource"):
                     continue
@@ -88,7 +100,7 @@ def _skip_macro_attributes(template: Template, sources: Sources) -> None:
                 reason = f"archlint doesn't run the macro that expands `{key}` in '{name}'"
                 advice = f"write out the resources that it generates, and remove `{key}`"
                 gap = Gap(resource.file.name, form, reason, advice, name=name, fed_by=lines)
-                sources.skip(gap, note_at=attribute.origin if form else None)
+                sources.skip(gap, note_at=attribute.origin if is_component else None)
 
 
 def _custom_macros(template: Template) -> list[Part]:

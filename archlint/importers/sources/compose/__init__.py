@@ -49,11 +49,11 @@ def recognises(file: SourceFile) -> bool:
     """Return whether a file is a Compose file, by its top-level keys and by its name or services."""
     has_compose_name = has_compose_file_name(os.path.basename(file.name))
     documents = file.documents
-    if not all(
-        part.is_mapping and all(key in _TOP_LEVEL_KEYS or key.startswith("x-") for key in part.value)
-        for part in documents
-    ):
-        return False
+    for part in documents:
+        if not part.is_mapping:
+            return False
+        if not all(key in _TOP_LEVEL_KEYS or key.startswith("x-") for key in part.value):
+            return False
     return has_compose_name or any(
         part["include"].is_list or _are_compose_services(part["services"]) for part in documents
     )

@@ -76,7 +76,8 @@ def _candidate_pairs(
     first_member_by_id: dict[tuple[str | None, str], str] = {}
     for key, kind in kinds.items():
         for cluster_id in _cluster_ids(services[key]):
-            yield first_member_by_id.setdefault((_slug(kind), cluster_id), key), key
+            first_member = first_member_by_id.setdefault((_slug(kind), cluster_id), key)
+            yield first_member, key
 
 
 def _cluster_ids(service: Service) -> Iterator[str]:
@@ -89,20 +90,24 @@ def _cluster_ids(service: Service) -> Iterator[str]:
     for index, word in enumerate(words):
         name, equals, value = word.partition("=")
         if name in _REPLICA_SET:
-            yield f"replSet={value if equals else ''.join(words[index + 1 : index + 2])}"
+            next_word = words[index + 1] if index + 1 < len(words) else ""
+            yield f"replSet={value if equals else next_word}"
         elif "://" in word and _RANGE.search(word, word.index("://")):
-            yield word
+            yield word  # a range of peers, such as `http://minio{1...4}/data`
 
 
 def cluster_name(members: Sequence[str], taken_names: Iterable[str]) -> str:
     """Return the common stem of the members' names, or the first name if the stem is too short or is taken."""
     stems = list(dict.fromkeys(_stem(member) for member in members))
-    common = stems[0] if len(stems) == 1 else common_prefix(members).rstrip("-_.0123456789")
+    if len(stems) == 1:
+        common = stems[0]
+    else:
+        common = common_prefix(members).rstrip("-_.0123456789")
+        ends_mid_word = any(member[len(common) : len(common) + 1].isalpha() for member in members)
+        if ends_mid_word:
+            return members[0]
     other_names = set(taken_names) - set(members)
-    ends_at_word_boundary = len(stems) == 1 or not any(
-        member[len(common) : len(common) + 1].isalpha() for member in members
-    )
-    return common if len(common) > 1 and ends_at_word_boundary and common not in other_names else members[0]
+    return common if len(common) > 1 and common not in other_names else members[0]
 
 
 def _stem(name: str) -> str:

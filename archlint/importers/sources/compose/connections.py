@@ -57,9 +57,12 @@ class HostDirectory:
         """Yield the text and origin of each config of a service that is written inline in the Compose file."""
         for item in service.spec["configs"].each():
             name = (item["source"] if item.is_mapping else item).text()
-            content = self.configs[name]["content"] if name is not None else None
-            if content is not None and (text := content.text()) is not None and (part := content.last) is not None:
-                yield text, part.origin
+            if name is None:
+                continue
+            content = self.configs[name]["content"]
+            text = content.text()
+            if text is not None and content.last is not None:
+                yield text, content.last.origin
 
     def find(self, host: str, asking: Service) -> tuple[str, ...]:
         """Return the other services that a host name means to the service `asking`.
@@ -69,6 +72,7 @@ class HostDirectory:
         link_aliases = {alias.lower(): key for key, alias, _ in _links(asking)}
         name = host.lower().rstrip(".")
         keys = (link_aliases[name],) if name in link_aliases else tuple(self._names.get(name, ()))
+        # A service's own name wins over the same name as an alias of others.
         if len(keys) > 1 and name in self._services:
             keys = (name,)
         return tuple(key for key in keys if key in self._services and key != asking.key)
@@ -127,26 +131,16 @@ def _links(service: Service) -> Iterator[tuple[str, str, Origin]]:
 def reaches_of(service: Service, directory: HostDirectory) -> Iterator[ServiceConnection]:
     """Yield the services whose address this service has, each once for telemetry and once for other use."""
     seen: set[tuple[str, bool]] = set()
-    for reach in _all_reaches(service, directory):
+    for reach in _all_connections(service, directory):
         if (reach.to, reach.telemetry) not in seen:
             seen.add((reach.to, reach.telemetry))
             yield reach
 
 
-def _all_reaches(service: Service, directory: HostDirectory) -> Iterator[ServiceConnection]:
+def _all_connections(service: Service, directory: HostDirectory) -> Iterator[ServiceConnection]:
     """Yield a `ServiceConnection` for each address in a service's variables, arguments, configs, mounts and links."""
-    image_technology = of_image(service.image_text)
-    is_store = image_technology is not None and image_technology.section in ("datastores", "caches", "brokers")
-    for variable in service.environment.values():
-        # An `env_file` that all services share has the application's addresses, which a store does not read.
-        if variable.text is None or (is_store and not variable.own and not _PEER_VARIABLE.search(variable.key)):
-            continue
-        telemetry = is_telemetry(variable.key)
-        for address in configured_addresses(variable.key, variable.text.value):
-            technology = _technology(address)
-            for key in directory.find(address.host, service):
-                yield ServiceConnection(key, variable.origin, telemetry, technology, address.scheme)
-    yield from _reaches_in_arguments(service, directory)
+    yield from _connections_in_variables(service, directory)
+    yield from _connections_in_arguments(service, directory)
     for text, origin in directory.configs_of(service):
         for address in addresses(text.value):
             for key in directory.find(address.host, service):
@@ -164,6 +158,21 @@ def _all_reaches(service: Service, directory: HostDirectory) -> Iterator[Service
             yield ServiceConnection(key, mode.origin.noted("shares its network namespace"))
 
 
+def _connections_in_variables(service: Service, directory: HostDirectory) -> Iterator[ServiceConnection]:
+    """Yield a connection for each service whose address is in this service's environment variables."""
+    image_technology = of_image(service.image_text)
+    is_store = image_technology is not None and image_technology.section in ("datastores", "caches", "brokers")
+    for variable in service.environment.values():
+        # An `env_file` that all services share has the application's addresses, which a store does not read.
+        if variable.text is None or (is_store and not variable.is_inline and not _PEER_VARIABLE.search(variable.key)):
+            continue
+        telemetry = is_telemetry(variable.key)
+        for address in configured_addresses(variable.key, variable.text.value):
+            technology = _technology(address)
+            for key in directory.find(address.host, service):
+                yield ServiceConnection(key, variable.origin, telemetry, technology, address.scheme)
+
+
 def _technology(address: Address) -> str | None:
     """Return the technology that the scheme or port of an address implies, or None."""
     if address.scheme is not None and address.scheme in SCHEMES:
@@ -171,7 +180,7 @@ def _technology(address: Address) -> str | None:
     return PORTS.get(address.port) if address.port is not None else None
 
 
-def _reaches_in_arguments(service: Service, directory: HostDirectory) -> Iterator[ServiceConnection]:
+def _connections_in_arguments(service: Service, directory: HostDirectory) -> Iterator[ServiceConnection]:
     """Yield the services that the command line names, as `--flag=address`, `--flag address` or a bare address."""
     previous = ""
     for part, word in service.arguments:
@@ -184,7 +193,9 @@ def _reaches_in_arguments(service: Service, directory: HostDirectory) -> Iterato
             candidates = addresses(word)
         for address in candidates:
             for key in directory.find(address.host, service):
-                yield ServiceConnection(key, part.origin, False, _technology(address), address.scheme)
+                yield ServiceConnection(
+                    key, part.origin, telemetry=False, technology=_technology(address), scheme=address.scheme
+                )
         previous = word
 
 

@@ -43,20 +43,25 @@ def deployed(
     production = Production()
     for key, service in services.items():
         address = Address(COMPOSE, scope, "service", key)
-        image = service.image_text.rpartition(":")[0] or service.image_text or key
-        program: dict[str, object] = {"image": image, "command": service.words}
-        folder = service.spec["build"].known() or service.spec.at("build", "context").known()
-        if folder and not service.image_text:
-            program["build"] = posixpath.normpath(with_slashes(folder))
-        identity = Value(placed(program, service.origin), Cloud())
-        resource = ComposeService("", address.type, key, "", identity, service.origin, True, address)
+        untagged_image = service.image_text.rpartition(":")[0] or service.image_text or key
+        identity = _identity(service, untagged_image)
+        resource = ComposeService(
+            id="",
+            type=address.type,
+            label=key,
+            scope="",
+            body=identity,
+            origin=service.origin,
+            is_complete=True,
+            address=address,
+        )
         resource.scaling = None if in_swarm else _scaling(service)
         production.resources.append(resource)
         production.inputs.append(Inputs(address, _settings(service, project), service.origin))
         for path, body, origin in _volumes(service, project):
             # A volume is identified by its service and mount path, because its name is what may change.
             volume = Address(COMPOSE, scope, "volume", key, path)
-            production.resources.append(_make_resource(volume, {**body, "image": image}, origin))
+            production.resources.append(_make_resource(volume, {**body, "image": untagged_image}, origin))
         production.hosts += (
             Reference(address, "host", host, origin, directory.resolves(host, service))
             for host, origin in _hosts(service)
@@ -64,12 +69,31 @@ def deployed(
     return production
 
 
+def _identity(service: Service, image: str) -> Value:
+    """Return what a service runs: its image and command, and its build folder if it names no image."""
+    program: dict[str, object] = {"image": image, "command": service.words}
+    folder = service.spec["build"].known() or service.spec.at("build", "context").known()
+    if folder and not service.image_text:
+        program["build"] = posixpath.normpath(with_slashes(folder))
+    return Value(placed(program, service.origin), Cloud())
+
+
 def _make_resource(address: Address, body: Mapping[str, object], origin: Origin) -> Resource:
-    return Resource("", address.type, address.name, "", Value(placed(body, origin), Cloud()), origin, True, address)
+    value = Value(placed(body, origin), Cloud())
+    return Resource(
+        id="",
+        type=address.type,
+        label=address.name,
+        scope="",
+        body=value,
+        origin=origin,
+        is_complete=True,
+        address=address,
+    )
 
 
 def _scaling(service: Service) -> Part:
-    """Return a service's replica count, and the settings that only one of its containers can have."""
+    """Return a service's replica count, and what prevents a second replica: a fixed container name or host port."""
     spec = service.spec
     settings = {
         "deploy": {"replicas": _scalar(spec.at("deploy", "replicas") or spec["scale"])},
@@ -80,7 +104,7 @@ def _scaling(service: Service) -> Part:
 
 
 def _settings(service: Service, project: Project) -> Part:
-    """Return the settings of a service that can be safeguards or limits, with its ports, mounts and mounted files."""
+    """Return a service's safeguards, limits, ports, mounts and mounted files. Record those files as inputs too."""
     spec = service.spec
     settings = {key: _merge_layers(spec[key]) for key in _SETTINGS if spec[key]}
     if spec["healthcheck"]:
@@ -89,6 +113,7 @@ def _settings(service: Service, project: Project) -> Part:
         settings["restart"] = "by its policy"
     if count := _scalar(spec.at("deploy", "replicas") or spec["scale"]):
         settings["replicas"] = count
+
     words = [part.with_value(word) for part, word in service.arguments]
     settings["command"] = placed(words, spec["command"].origin or service.origin)
     settings["networks"] = list(service.networks or ["default"])
@@ -96,18 +121,26 @@ def _settings(service: Service, project: Project) -> Part:
     settings["environment"] = {
         name: placed((variable.text and variable.text.known) or UNKNOWN, variable.origin)
         for name, variable in service.environment.items()
-        if variable.own
+        if variable.is_inline
     }
-    settings["mounts"] = {
-        body["name"].removeprefix(f"{UNKNOWN_TEXT}_"): placed(path, origin)
-        for path, body, origin in _volumes(service, project)
-        if body.get("name", UNKNOWN_TEXT) != UNKNOWN_TEXT
-    }
+    settings["mounts"] = _mount_paths_by_volume(service, project)
     settings["ports"] = [{"target_port": _target_port(item)} for item in spec["ports"].each()]
+
     for file in mounted_files(service, project.section("configs")):
         settings[os.path.basename(file.name)] = placed(file.text, Origin(file, 0, 0))
-        service.sources.inventory.inputs.add(service.sources.opened.tree.real(file.path or file.name))
+        real_path = service.sources.opened.tree.real(file.path or file.name)
+        service.sources.inventory.inputs.add(real_path)
     return placed(settings, service.origin)
+
+
+def _mount_paths_by_volume(service: Service, project: Project) -> dict[str, Part]:
+    """Return the mount path of each volume whose name is known. An unknown project prefix is dropped from the name."""
+    paths = {}
+    for path, volume, origin in _volumes(service, project):
+        name = volume.get("name", UNKNOWN_TEXT)
+        if name != UNKNOWN_TEXT:
+            paths[name.removeprefix(f"{UNKNOWN_TEXT}_")] = placed(path, origin)
+    return paths
 
 
 def _health_check(check: Layers) -> object:
@@ -154,7 +187,8 @@ def _volumes(service: Service, project: Project) -> Iterator[tuple[str, dict[str
     for item in service.spec["volumes"].each():
         mount = volume_of(item, project.scope.known)
         volume = declared[mount.source]
-        if volume.parts and mount.target:
+        is_named_volume = bool(volume.parts)
+        if is_named_volume and mount.target:
             name = mount.source if volume["external"].known() == "true" else f"{prefix}_{mount.source}"
             if explicit_name := volume["name"] or volume["external"]["name"]:
                 name = explicit_name.known() or UNKNOWN_TEXT

@@ -40,7 +40,7 @@ def has_swarm_rules(documents: Sequence[Part]) -> bool:
 
 def _survives_a_reboot(service: Layers) -> bool:
     """Return whether a service has a restart policy or Swarm settings that start it again after a reboot."""
-    # Developers also write `on-failure`, to wait for a store, and `deploy` with only a count or a limit.
+    # `on-failure`, and `deploy` with only a count or a limit, don't count: development files have them too.
     if any(service.at("deploy", key) for key in ("restart_policy", "update_config", "placement", "mode", "labels")):
         return True
     return bool(service["restart"]) and not (service["restart"].known() or "").startswith(("no", "false", "on-failure"))
@@ -75,11 +75,12 @@ def facts_of(documents: Sequence[Part]) -> list[ComposeService]:
 
 
 def _variables(service: Layers) -> Iterator[tuple[str, str, bool]]:
-    """Yield the name and value of each environment variable, and whether its line has no `$`."""
+    """Yield the name and value of each environment variable, and whether it is written without interpolation."""
     for variable in environment_of(service["environment"], service.scope):
         value = variable.text.known if variable.text is not None else None
         line = variable.origin.file.text[variable.origin.start :].partition("\n")[0]
-        yield variable.key, value or "", "$" not in line
+        is_literal = "$" not in line
+        yield variable.key, value or "", is_literal
 
 
 def _literal_words(stated: Layers) -> str:

@@ -21,7 +21,7 @@ class Variable:
     key: str
     text: Text | None
     origin: Origin
-    own: bool = True
+    is_inline: bool = True
     """Whether the service sets it itself, and not an env file that services may share."""
 
 
@@ -50,9 +50,11 @@ def _parse_value(raw: str, values: Mapping[str, str]) -> Text:
     quoted = _QUOTED.match(raw)
     if quoted is None:
         return fill_variables(re.split(r"\s#", raw, maxsplit=1)[0].rstrip(), values)
-    if quoted[1] is not None:
-        return Text(quoted[1])
-    return fill_variables(re.sub(r"\\(.)", r"\1", quoted[2]), values)
+    single_quoted, double_quoted = quoted.groups()
+    if single_quoted is not None:  # taken literally, as in a shell
+        return Text(single_quoted)
+    unescaped = re.sub(r"\\(.)", r"\1", double_quoted)
+    return fill_variables(unescaped, values)
 
 
 def environment_of(stated: Layers, scope: Scope) -> Iterator[Variable]:
@@ -60,7 +62,7 @@ def environment_of(stated: Layers, scope: Scope) -> Iterator[Variable]:
     for part in stated.parts:
         for key, value in part.items():
             text = scope.text(value) if value.value is not None else _inherited_value(key, scope.of(part.file))
-            yield Variable(key, text if value.value is not None or text else None, value.origin)
+            yield Variable(key, text, value.origin)
         for item in part.each():
             yield from _parse_list_entry(item, scope)
 

@@ -72,18 +72,20 @@ def _state_startup(service: Service, component: Component) -> None:
     variables = {
         name: (known, variable.origin)
         for name, variable in service.environment.items()
-        if variable.own and variable.text is not None and (known := variable.text.known)
+        if variable.is_inline and variable.text is not None and (known := variable.text.known)
     }
     startup.state_startup(component, [(word, part.origin) for part, word in service.arguments], variables)
     if service.is_layer:
         return
     if not spec["stop_grace_period"]:
         startup.state_default_grace(component, DEFAULT_STOP_GRACE, "Compose")
-    if image.last is not None and not spec["build"]:
-        startup.state_withdrawn_image(component, image.last.text(), image.last.origin)
-    # A variable in the image stands for the version that is deployed, whatever its default is.
-    if image.last is not None and not spec["build"] and component.section != "services":
-        startup.state_moving_tag(component, image.last.text(), image.last.origin)
+    if image.last is None or spec["build"]:
+        return
+    # Don't fill in variables: one in the image stands for the deployed version, whatever its default is.
+    image_as_written = image.last.text()
+    startup.state_withdrawn_image(component, image_as_written, image.last.origin)
+    if component.section != "services":
+        startup.state_moving_tag(component, image_as_written, image.last.origin)
 
 
 _RESTARTS = {
@@ -127,19 +129,21 @@ def _state_lost_data(service: Service, component: Component) -> None:
     """Set `disk.persistent: false` for a store whose data directory is on no volume."""
     # Compose deletes what a container wrote together with the container.
     spec = service.spec
+    # Skip services whose volumes may be declared elsewhere, Swarm services and emulators.
     if spec["volumes_from"] or spec["extends"] or is_for_swarm(service) or _EMULATOR_IMAGE.search(service.image_text):
         return
-    targets = [_mount_target(service, item) for item in _persistent_mounts(service)]
-    data_paths = [
+
+    mount_paths = [_mount_target(service, item) for item in _persistent_mounts(service)]
+    configured_data_paths = [
         variable.text.value
         for key, variable in service.environment.items()
         if variable.text and key.endswith(_DATA_PATHS)
     ]
-    if any(target and path.startswith(target) for target in targets for path in data_paths):
+    if any(mount and path.startswith(mount) for mount in mount_paths for path in configured_data_paths):
         return
-    if all(target is not None and _NON_DATA_TARGET.search(target) for target in targets):
+    if all(mount is not None and _NON_DATA_TARGET.search(mount) for mount in mount_paths):
         component.state("disk.persistent", False, service.origin.noted("no volume holds its data"))
-    elif not data_paths and (folder := _unmounted_data_folder(service, targets)):
+    elif not configured_data_paths and (folder := _unmounted_data_folder(service, mount_paths)):
         component.state("disk.persistent", False, service.origin.noted(f"no named volume holds {folder}"))
 
 
@@ -170,6 +174,7 @@ def _unmounted_data_folder(service: Service, targets: list[str | None]) -> str |
         # An unknown mount may hold the data, and a MySQL configuration may move it.
         if target is None or target.startswith("/etc/mysql"):
             return None
+        # In the short syntax, an anonymous volume is just the target path.
         is_named = item["source"] if item.is_mapping else item.text() != target
         if is_named and PurePosixPath(target).is_relative_to(folder):
             return None
@@ -221,10 +226,13 @@ def _state_memory(spec: Layers, statement: Statement) -> None:
 def bytes_of(text: str) -> int | None:
     """Return the bytes of a Docker size such as `300M`, `1gb` or `512`, or None. Each unit is a power of 1024."""
     match = _BYTES.fullmatch(text.strip())
-    if match is None or len(match[1]) > 20:
+    if match is None:
         return None
-    power = _POWERS.index(match[2].lower()) + 1 if match[2] else 0
-    return int(Decimal(match[1]) * 1024**power)
+    digits, unit_letter = match.groups()
+    if len(digits) > 20:  # too long for a real size
+        return None
+    power = _POWERS.index(unit_letter.lower()) + 1 if unit_letter else 0
+    return int(Decimal(digits) * 1024**power)
 
 
 def _state_deployment(spec: Layers, statement: Statement) -> None:

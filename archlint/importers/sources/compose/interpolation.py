@@ -37,7 +37,7 @@ def interpolate(text: str, variables: Mapping[str, str]) -> Text:
 
 
 def without_tokens(text: Text) -> Text:
-    """Return the text with each pipeline token marked as a missing variable."""
+    """Return the text with each token that a pipeline replaces, such as `__NAME__`, marked as a missing variable."""
     tokens = TOKEN.findall(text.value)
     return Text(TOKEN.sub(UNKNOWN, text.value), (*text.missing, *tokens)) if tokens else text
 
@@ -47,9 +47,10 @@ def fill_variables(text: str, variables: Mapping[str, str]) -> Text:
     if "$" not in text:
         return Text(text)
     missing: dict[str, None] = {}
-    value = _substitute(text, variables, missing, 0)
+    value = _substitute(text, variables, missing, depth=0)
     if len(value) > MAX_LENGTH:
-        return Text(UNKNOWN, ("$",))
+        # A text only counts as unknown if a variable is missing, so "$" stands in for a name.
+        return Text(UNKNOWN, missing=("$",))
     return Text(value, tuple(missing))
 
 
@@ -61,11 +62,11 @@ def _substitute(text: str, variables: Mapping[str, str], missing: dict[str, None
         pieces.append(text[position : match.start()])
         escaped, bare, braced, operator = match.groups()
         position = match.end()
-        if escaped:
+        if escaped:  # `$$`
             piece = "$"
-        elif bare or operator == "}":
+        elif bare or operator == "}":  # `$NAME` or `${NAME}`
             piece = _look_up(bare or braced, variables, missing)
-        elif operator is not None:
+        elif operator is not None:  # such as `${NAME:-default}`
             end = _end_of_braces(text, position)
             alternative = text[position : end - 1]
             position = end
@@ -88,7 +89,11 @@ def _look_up(name: str, variables: Mapping[str, str], missing: dict[str, None]) 
 def _apply_operator(
     name: str, operator: str, alternative: str, variables: Mapping[str, str], missing: dict[str, None], depth: int
 ) -> str:
-    """Return the value of `${NAME<operator>alternative}`. With a colon, an empty value counts as not set."""
+    """Return the value of `${NAME<operator>alternative}`, as a shell does.
+
+    `+` gives the alternative if the variable is set, and `-` gives it if not. With `?`, an unset variable is added to
+    `missing`. With a colon, an empty value counts as not set.
+    """
     value = variables.get(name)
     is_set = value is not None and (value != "" or ":" not in operator)
     if operator.endswith("+"):

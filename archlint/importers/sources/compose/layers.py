@@ -26,7 +26,7 @@ class Scope:
         self.folders: dict[SourceFile, str] = {}
         self.origins: dict[str, Origin] = {}
         """Where the chosen environment sets each variable."""
-        self.of_developers: set[str] = set()
+        self.development_variables: set[str] = set()
         """Variables that only the developers' `.env` sets. Its hosts show connections, but its numbers are ignored."""
 
     def seen_from(self, file: SourceFile, path: str) -> str:
@@ -118,7 +118,10 @@ class Layers:
         """Return the text of a scalar, or None if a variable is missing or only the developers' `.env` gives it."""
         text = self.text()
         last = self.last
-        return None if text is None or last is None or _sole_variable(last) in self.scope.of_developers else text.known
+        if text is None or last is None:
+            return None
+        is_development_value = _sole_variable(last) in self.scope.development_variables
+        return None if is_development_value else text.known
 
     def integer(self) -> int | None:
         """Return the value as a whole number, or None if it is unknown or is not one."""
@@ -158,5 +161,6 @@ def _effective_layers(parts: Iterable[Part]) -> list[Part]:
 
 def _without_tag(part: Part) -> Part:
     """Return a value without its YAML tag, because Compose ignores tags other than `!reset` and `!override`."""
+    # A tagged value is parsed as a mapping with one key, such as `{"!tag": value}`.
     tags = [key for key, _ in part.items() if key.startswith("!")]
     return part.with_value(part[tags[0]].value) if tags and len(part.value) == 1 else part

@@ -20,12 +20,12 @@ _CONFIGURATION = re.compile(
     r"\.(conf|cfg|cnf|ya?ml|toml|ini|properties|template|tmpl|options)$|(^|/)Caddyfile$", re.IGNORECASE
 )
 _COMMENT = re.compile(r"^[ \t]*(#|//|;).*$", re.MULTILINE)
-_PASSED_TO = re.compile(
+_PROXY_UPSTREAM = re.compile(
     r"\b(?:server|reverse_proxy|(?:uwsgi|fastcgi|scgi|grpc|memcached)_pass)[ \t]+([a-zA-Z][\w.-]*)(?=[\s;]|:[${])"
 )
 """Hosts without a port, or with a variable for it, as nginx and Caddy take them."""
 _SET_OR_PASSED = re.compile(r"""\bset[ \t]+\$(\w+)[ \t]+["']?([\w.-]+)["']?;|_pass[ \t]+(?:\$?\w+://)?\$\{?(\w+)""")
-_AFTER_ADDRESS = re.compile(r"(?<=\w)\$(?=\{?[a-z])")
+_VARIABLE_AFTER_ADDRESS = re.compile(r"(?<=\w)\$(?=\{?[a-z])")
 """A variable of nginx for the path: `http://api:8000$request_uri`."""
 _MAX_FILE_LENGTH = 200_000
 _MAX_FILES = 20
@@ -35,9 +35,9 @@ def addresses_in_mounts(service: Service, configs: Layers) -> Iterator[tuple[Add
     """Yield each address in a service's mounted files, the origin of the mount, and whether it is only scraped."""
     for path, origin, compose_file in _mount_sources(service, configs):
         for file in _configuration_files(service, path, compose_file):
-            text = _AFTER_ADDRESS.sub(" ", _COMMENT.sub("", file.text))
+            text = _VARIABLE_AFTER_ADDRESS.sub(" ", _COMMENT.sub("", file.text))
             file_origin = origin.noted(f"via {file.name}")
-            upstreams = map(Address, (*_PASSED_TO.findall(text), *_hosts_passed_by_variable(text)))
+            upstreams = map(Address, (*_PROXY_UPSTREAM.findall(text), *_hosts_passed_by_variable(text)))
             is_scraped = scrapes(text)
             yield from ((address, file_origin, is_scraped) for address in (*addresses(text), *upstreams))
 
@@ -61,6 +61,7 @@ def mounted_jvm_options(service: Service, configs: Layers) -> Iterator[Text]:
 
 def settings_in_mounts(service: Service, slug: str, configs: Layers) -> Iterator[tuple[str, str | int, Origin]]:
     """Yield the key, value and origin of each setting in the mounted files of a store or pooler, last line first."""
+    # In a file the last assignment wins, but the caller keeps the first value that it gets.
     files = mounted_files(service, configs)
     for file in reversed(files):
         if not file.name.endswith((".conf", ".cnf", ".ini")):
@@ -72,8 +73,12 @@ def settings_in_mounts(service: Service, slug: str, configs: Layers) -> Iterator
         if content is not None and is_configuration(item["target"].text() or ""):
             for _, key, value in reversed(list(settings_in_file(slug, content.text() or ""))):
                 yield key, value, content.origin
-    if files:
-        return
+    if not files:
+        yield from _settings_of_unreadable_mounts(service, slug)
+
+
+def _settings_of_unreadable_mounts(service: Service, slug: str) -> Iterator[tuple[str, str | int, Origin]]:
+    """Yield the settings that stand in for a configuration file mounted from outside the project or by a variable."""
     for item in service.spec["volumes"].each():
         volume = volume_of(item)
         is_unreadable = volume.is_outside or volume.source.startswith("$")
@@ -87,12 +92,12 @@ def _hosts_passed_by_variable(text: str) -> Iterator[str]:
 
     That form makes nginx look the host up for each request.
     """
-    hosts: dict[str, str] = {}
-    for name, host, used in _SET_OR_PASSED.findall(text):
-        if name:
-            hosts[name] = host
-        elif used in hosts:
-            yield hosts[used]
+    host_by_variable: dict[str, str] = {}
+    for set_variable, host, proxied_variable in _SET_OR_PASSED.findall(text):
+        if set_variable:
+            host_by_variable[set_variable] = host
+        elif proxied_variable in host_by_variable:
+            yield host_by_variable[proxied_variable]
 
 
 def _mount_sources(service: Service, configs: Layers) -> Iterator[tuple[str, Origin, SourceFile]]:

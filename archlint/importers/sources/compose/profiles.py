@@ -17,7 +17,7 @@ def may_be_active(profile: str, wanted: WantedEnvironment) -> bool:
     words = words_of(profile)
     if not _DISABLING_WORDS.isdisjoint(words):
         return False
-    # `local-db` may well run in production, so every word must say otherwise.
+    # Every word must name an environment (`kind_of`) or a manual task, because `local-db` may run in production.
     is_unused = all(kind_of(word) or word in word_set("profile for manual tasks") for word in words)
     return wanted.matches(profile) or not is_unused
 
@@ -27,13 +27,15 @@ def starting_services(
 ) -> Mapping[str, object]:
     """Return a mapping whose keys are the services that start with the active profiles.
 
-    If none would start, each profile is a way to run the system, so all start that are not switched off.
+    If none would start, the profiles are alternative ways to run the system. Then every service starts, unless all
+    its profiles have names that switch it off.
     """
     enabled = [key for key, names in profiles.items() if not names or "*" in active or not active.isdisjoint(names)]
     if not enabled:
         enabled = [
             key for key, names in profiles.items() if any(_DISABLING_WORDS.isdisjoint(words_of(name)) for name in names)
         ]
+    # A service also starts its required dependencies, whatever their profiles are.
     waiting = list(enabled)
     starting = dict.fromkeys(enabled)
     while waiting:

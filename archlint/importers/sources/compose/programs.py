@@ -20,13 +20,17 @@ def program_of(service: Service, name: str, configs: Layers, resolve: Callable[[
     """Return the `Program` of a service. `resolve` gives the component that a host name means."""
     variables = {key: _variable_value(variable, service) for key, variable in service.environment.items()}
     grace = Value(f"{DEFAULT_STOP_GRACE}s", service.origin.based_on("default of Compose"))
+    # A layer only overrides a file that wasn't provided, which may set anything that the layer omits.
+    may_have_more_variables = service.misses_env_file or service.is_layer
+    may_override_probe = bool(service.spec["healthcheck"]) or service.is_layer
+    has_rolling_update = bool(service.spec.at("deploy", "update_config"))
     return Program(
         name,
         service.origin,
         _program_text(service.image) if service.image else "",
         entrypoint=_command_words(service.spec["entrypoint"]),
         command=_command_words(service.spec["command"]),
-        environment=Environment(variables, "file" if service.misses_env_file or service.is_layer else "nothing"),
+        environment=Environment(variables, hidden="file" if may_have_more_variables else "nothing"),
         build=_build(service.spec["build"]),
         mounts=tuple(_mounts(service, configs)),
         resolve=resolve,
@@ -34,8 +38,7 @@ def program_of(service: Service, name: str, configs: Layers, resolve: Callable[[
         ports=tuple(_ports(service)),
         volumes=data_mount_paths(service),
         has_stop_hook=bool(service.spec["pre_stop"]),
-        awaits_probe_of_image=bool(service.spec.at("deploy", "update_config"))
-        and not (service.spec["healthcheck"] or service.is_layer),
+        awaits_probe_of_image=has_rolling_update and not may_override_probe,
         image_expression=_image_expression(service),
     )
 
@@ -65,9 +68,10 @@ def _variable_value(variable: Variable, service: Service) -> Value:
     """Return the value of an environment variable for a program. A number from the developers' `.env` is unknown."""
     text = _program_text(variable.text)
     origin = variable.origin
+    # The text is already interpolated, so look for `$NAME` or `${NAME` in its source line.
     line = origin.file.text[origin.start : origin.start + 300].partition("\n")[0]
     is_development_number = text.isdecimal() and any(
-        f"${name}" in line or f"${{{name}" in line for name in service.spec.scope.of_developers
+        f"${name}" in line or f"${{{name}" in line for name in service.spec.scope.development_variables
     )
     return Value(UNKNOWN_TEXT if is_development_number else text, origin)
 
@@ -79,7 +83,10 @@ def _command_words(command: Layers) -> tuple[Value, ...] | None:
         return None
     if part.is_list:
         return tuple(Value(_program_text(command.scope.text(item)), item.origin) for item in part.each() if item.text())
-    return tuple(Value(word, part.origin) for word in words_of([_program_text(command.text())])) if part.text() else ()
+    if not part.text():
+        return ()
+    command_line = _program_text(command.text())
+    return tuple(Value(word, part.origin) for word in words_of([command_line]))
 
 
 def _build(build: Layers) -> Build | None:

@@ -77,7 +77,7 @@ class Project:
         self.scope = Scope()
         self.files: list[SourceFile] = []
         self._service_layers: dict[str, list[Part]] = {}
-        self._top: list[Part] = []
+        self._documents: list[Part] = []
         self.profiles: set[str] = set()
         """The active profiles."""
         self.wanted = WantedEnvironment(sources.inventory.choice.environment)
@@ -95,20 +95,28 @@ class Project:
         variables = (
             self._read_dotenv(first, folder) if stack.variables is None else self._read_env_files(stack.variables)
         )
-        self.scope.of_developers.update(name for name in stack.replaced if not self._is_set_for_environment(name))
+        # A pipeline overwrites these variables in `.env`, so their committed values aren't production's.
+        self.scope.development_variables.update(
+            name for name in stack.replaced if not self._is_set_for_environment(name)
+        )
+        self._choose_profiles(stack, variables)
+        try:
+            for file in stack.layers:
+                self._add_file(file, folder, variables, including=())
+        finally:
+            for item in self._unread_includes:
+                self._skip_include(item)
+
+    def _choose_profiles(self, stack: Stack, variables: Mapping[str, str]) -> None:
+        """Set the active profiles, whether they are certain, and the env file in which the user can list them."""
         self.profiles = {name.strip() for name in variables.get("COMPOSE_PROFILES", "").split(",") if name.strip()}
         self._knows_profiles = "COMPOSE_PROFILES" in variables
         if stack.variables is not None:
+            # An environment was chosen. Profiles named after it are active, and only its own env file is reliable.
             self.profiles.update(self.wanted.spellings)
             self._knows_profiles &= self._is_set_for_environment("COMPOSE_PROFILES")
             names = (os.path.basename(file.name) for file in stack.variables)
             self._env_file = next((name for name in names if name != ".env"), f".env.{self.wanted.kind}")
-        try:
-            for file in stack.layers:
-                self._add_file(file, folder, variables, ())
-        finally:
-            for item in self._unread_includes:
-                self._skip_include(item)
 
     def skip_inactive_service(self, service: Layers) -> None:
         """Record a service that only starts with a profile, unless the active profiles are known."""
@@ -137,18 +145,17 @@ class Project:
         """Return the variables of the chosen env files. Record their origins, and which are only for developers."""
         variables: dict[str, str] = {}
         for file in files:
-            variables.pop("COMPOSE_PROFILES", None)  # those of `.env` are the developers'
+            variables.pop("COMPOSE_PROFILES", None)  # a later file doesn't inherit the profiles of `.env`
             file_variables = {}
             for key, text, origin in variables_of(file, variables):
                 if text is not None and not text.missing:
                     file_variables[key] = text.value
                     self.scope.origins[key] = origin
             variables |= file_variables
-            self.scope.of_developers.difference_update(file_variables)
-            if os.path.basename(file.name) == ".env" and any(
-                map(is_for_development, file_variables, file_variables.values())
-            ):
-                self.scope.of_developers.update(file_variables)
+            self.scope.development_variables.difference_update(file_variables)
+            is_dotenv = os.path.basename(file.name) == ".env"
+            if is_dotenv and any(is_for_development(name, value) for name, value in file_variables.items()):
+                self.scope.development_variables.update(file_variables)
         return variables
 
     def _add_file(
@@ -163,7 +170,7 @@ class Project:
         for document in file.documents:
             for item in document["include"].each():
                 self._include(item, file, variables, (*including, file))
-            self._top.append(document)
+            self._documents.append(document)
             for name, service in document["services"].items():
                 self._service_layers.setdefault(name, []).append(service)
 
@@ -187,9 +194,9 @@ class Project:
         folder = None
         for part in paths:
             text = self.scope.text(part)
-            path = None if text is None else text.known
             if text is None:
                 continue
+            path = text.known
             if path is None or "://" in path or path.startswith("git@"):
                 self._unread_includes.append(item)
                 continue
@@ -203,6 +210,7 @@ class Project:
                 continue
             if not self._sources.allows(included):
                 continue
+            # The entry's first file decides the project folder and the variables for all its files.
             if folder is None:
                 folder, variables = self._include_context(item, included, file, variables)
             try:
@@ -253,14 +261,17 @@ class Project:
 
     def section(self, name: str) -> Layers:
         """Return a top-level section, such as `networks`, in all files."""
-        return Layers((part[name] for part in self._top if part.is_mapping and name in part.value), self.scope, name)
+        return Layers(
+            (part[name] for part in self._documents if part.is_mapping and name in part.value), self.scope, name
+        )
 
     def _layers_with_bases(self, name: str) -> list[Part]:
         """Return the layers of a service, preceded by those of the services that it extends."""
         services: Mapping[str, list[Part]] = self._service_layers
-        levels = [services[name]]
-        chain = [(levels[0][0].file.name, name)]
-        while (extends := _extends(levels[-1])) is not None:
+        layers_per_service = [services[name]]
+        # The (file name, service name) pairs visited so far, to detect cycles.
+        chain = [(layers_per_service[0][0].file.name, name)]
+        while (extends := _extends(layers_per_service[-1])) is not None:
             try:
                 base_name, services = self._resolve_extends(extends, services)
                 base = services.get(base_name)
@@ -271,16 +282,18 @@ class Project:
                     names = " -> ".join(service for _, service in [*chain[:6], step])
                     raise SourceError("", f"the chain is circular or too long: {names}")
             except SourceError as error:
-                self._draft.error(f"failed to resolve `extends` ({error})", extends.origin)
-                lines = extent_of_values([extends]) | self._unread_inputs().of_references(extends["file"])
-                advice = f"correct it, or set its variables in {self._env_file}"
-                self._sources.skip(
-                    Gap.in_lines(lines, "an `extends` couldn't be resolved", advice, key=f"{name}.extends")
-                )
+                self._report_unresolved_extends(name, extends, error)
                 break
             chain.append(step)
-            levels.append(base)
-        return [part for level in reversed(levels) for part in level]
+            layers_per_service.append(base)
+        return [part for level in reversed(layers_per_service) for part in level]
+
+    def _report_unresolved_extends(self, name: str, extends: Part, error: SourceError) -> None:
+        """Report the error, and record the service's `extends` and the files that it may name as unread."""
+        self._draft.error(f"failed to resolve `extends` ({error})", extends.origin)
+        lines = extent_of_values([extends]) | self._unread_inputs().of_references(extends["file"])
+        advice = f"correct it, or set its variables in {self._env_file}"
+        self._sources.skip(Gap.in_lines(lines, "an `extends` couldn't be resolved", advice, key=f"{name}.extends"))
 
     def _resolve_extends(
         self, extends: Part, services: Mapping[str, list[Part]]

@@ -21,7 +21,7 @@ _PROXIES: Mapping[str, re.Pattern[str]] = {
 def proxy_routes(services: Mapping[str, Service]) -> Iterator[tuple[str, ServiceConnection]]:
     """Yield the key of each proxy with a `ServiceConnection` to each service that it routes to."""
     for key, service in services.items():
-        _, image_name = service.program
+        _, image_name = service.image_owner_and_name
         pattern = _PROXIES.get(image_name)
         if pattern is not None:
             for other in services.values():
@@ -32,7 +32,7 @@ def proxy_routes(services: Mapping[str, Service]) -> Iterator[tuple[str, Service
 
 def labels_behind_proxy(proxy: Service, services: Mapping[str, Service]) -> dict[str, dict[str, Value]]:
     """Return the labels and variable names of each service that the proxy routes to, by the service's key."""
-    _, image_name = proxy.program
+    _, image_name = proxy.image_owner_and_name
     pattern = _PROXIES.get(image_name)
     targets = (other for other in services.values() if pattern is not None and _routing_label(other, pattern))
     return {
@@ -41,7 +41,7 @@ def labels_behind_proxy(proxy: Service, services: Mapping[str, Service]) -> dict
 
 
 def proxy_label_origin(service: Service) -> Origin | None:
-    """Return the origin of the label by which a service asks any such proxy for routing, or None.
+    """Return the origin of the label by which a service asks a reverse proxy such as Traefik for routing, or None.
 
     The proxy may run elsewhere.
     """
@@ -70,5 +70,5 @@ def _labels_and_variables(service: Service) -> Iterator[tuple[str, str, Origin]]
                 key, _, text = (item.text() or "").partition("=")
                 yield key.strip(), text.strip(), item.origin
     for variable in service.environment.values():
-        if variable.text is not None and variable.text.value.strip():  # whoever starts the service may set it, or not
+        if variable.text is not None and variable.text.value.strip():  # one without a value may never be set
             yield variable.key, "", variable.origin

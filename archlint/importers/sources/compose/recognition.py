@@ -121,6 +121,7 @@ def _is_a_client_tool(service: Service) -> bool:
     if service.spec["healthcheck"] and not _tests_a_file(service):
         return False
     words = [word.rpartition("/")[2].rstrip(";") for word in service.script]
+    # Skip the values of options: `-U postgres` names a user, not the server program.
     programs = {word for before, word in pairwise(["", *words]) if before not in _OPTIONS_WITH_NAME}
     clients = _DUMPS if service.is_restarted else _CLIENTS
     return programs.isdisjoint({*_SERVERS, "server"}) and not programs.isdisjoint(clients)
@@ -128,7 +129,8 @@ def _is_a_client_tool(service: Service) -> bool:
 
 def _tests_a_file(service: Service) -> bool:
     """Return whether a service's health check only looks for a file, as that of a set-up job does."""
-    return next((word for word in service.test if word not in ("CMD", "CMD-SHELL")), "") in ("test", "[", "ls", "cat")
+    program = next((word for word in service.health_check_words if word not in ("CMD", "CMD-SHELL")), "")
+    return program in ("test", "[", "ls", "cat")
 
 
 def _technology(service: Service) -> tuple[KnownTechnology, Origin] | None:
@@ -137,7 +139,8 @@ def _technology(service: Service) -> tuple[KnownTechnology, Origin] | None:
     text = service.image_text
     technology = of_image(text, service.container_ports())
     if technology is not None:
-        return (technology, image_origin) if "redis-sentinel" not in service.words[:1] else None
+        is_sentinel = service.words[:1] == ["redis-sentinel"]  # it uses the Redis image, but holds no data
+        return None if is_sentinel else (technology, image_origin)
     # An unknown image such as `${POSTGRES_IMAGE}` may still name its technology.
     raw = service.spec["image"].last
     variable = _VARIABLE_IMAGE.match(str(raw.value)) if raw is not None else None
@@ -151,23 +154,28 @@ def _technology(service: Service) -> tuple[KnownTechnology, Origin] | None:
 def _is_store_proxy(service: Service) -> bool:
     """Return whether the service is a pooler, proxy or tunnel in front of a store."""
     # Such a service often takes the name of its store, so that the clients keep their address.
-    _, image = service.program
+    _, image = service.image_owner_and_name
     last_word = re.split(r"[-_.]", image)[-1]
     return names_a_pooler(service.key, image) or last_word in word_list("before a store")
 
 
 def _technology_by_signs(service: Service) -> tuple[KnownTechnology, Origin] | None:
     """Return the technology that a service's variables, command, health check or, last, its name shows; or None."""
-    variables = {key: variable for key, variable in service.environment.items() if variable.own}
+    variables = {key: variable for key, variable in service.environment.items() if variable.is_inline}
     for key, slug in _BROKER_KEYS.items():
         if key in variables:
             return _technology_with_origin(slug, variables[key].origin)
-    if service.words and (program := service.words[0].rpartition("/")[2]) in _SERVERS:
-        return _technology_with_origin(_SERVERS[program], service.arguments[0][0].origin)
+    if service.words:
+        command, executable = service.arguments[0]
+        program = executable.rpartition("/")[2]
+        if program in _SERVERS:
+            return _technology_with_origin(_SERVERS[program], command.origin)
     probed = _technology_by_health_check(service)
     if probed is not None:
         return probed
-    if _is_named_as_a_store(service) or _STORE_NAME.search(service.program[1]):
+    # A datastore's clients may have the same variables, so these only count together with a datastore's name.
+    _, image_name = service.image_owner_and_name
+    if _is_named_as_a_store(service) or _STORE_NAME.search(image_name):
         for key, slug in _STORE_KEYS.items():
             if key in variables:
                 return _technology_with_origin(slug, variables[key].origin)
@@ -176,7 +184,7 @@ def _technology_by_signs(service: Service) -> tuple[KnownTechnology, Origin] | N
 
 def _technology_by_health_check(service: Service) -> tuple[KnownTechnology, Origin] | None:
     """Return the technology whose client the health check runs against the service's own container, or None."""
-    words = [word.rpartition("/")[2] for word in service.test]
+    words = [word.rpartition("/")[2] for word in service.health_check_words]
     program = next((word for word in words if word in _PROBES), None)
     if program is None:
         return None
@@ -193,11 +201,11 @@ def _technology_by_name(service: Service) -> tuple[KnownTechnology, Origin] | No
     technology = of_slug(name)
     if technology is None or technology.section not in HOLDS_DATA or is_namesake(name, service.container_ports()):
         return None
-    _, image = service.program
+    _, image = service.image_owner_and_name
     if image and UNKNOWN not in service.image_text:
         words = set(re.split(r"[-_.]", image))
         # The image must start like the service's name, and not be a companion such as `redis-exporter`.
-        if not image.startswith(service.tokens[0][:5]) or words & _COMPANION_WORDS:
+        if not image.startswith(service.name_words[0][:5]) or words & _COMPANION_WORDS:
             return None
     return _technology_with_origin(technology.slug, service.origin.noted("inferred from its name"))
 
@@ -211,4 +219,6 @@ def _technology_with_origin(slug: str, origin: Origin) -> tuple[KnownTechnology,
 def _is_named_as_a_store(service: Service) -> bool:
     """Return whether the service's name ends like `db` or `postgres`, and it is not a tool or a proxy."""
     is_pooler = _is_store_proxy(service)
-    return bool(_STORE_NAME.search(service.key.lower())) and _NOT_A_STORE.isdisjoint(service.tokens) and not is_pooler
+    return (
+        bool(_STORE_NAME.search(service.key.lower())) and _NOT_A_STORE.isdisjoint(service.name_words) and not is_pooler
+    )

@@ -17,7 +17,7 @@ from archlint.importers.sources.compose.interpolation import Text, without_token
 from archlint.importers.sources.compose.layers import Layers
 from archlint.production.parts import Origin, Part, SourceError, SourceFile
 
-_TOKEN = re.compile(r"[^A-Za-z0-9]+")
+_WORD_SEPARATOR = re.compile(r"[^A-Za-z0-9]+")
 _PROCESS_LISTERS = frozenset({"ps", "pgrep", "pidof"})
 _ONE_OFF_WORDS = frozenset(
     {
@@ -43,7 +43,7 @@ class Service:
         self.sources = sources
         self._draft = draft
         self.misses_env_file = False
-        """Known once `environment` was asked for."""
+        """Whether an `env_file` couldn't be read. It is only set once `environment` has been evaluated."""
 
     @property
     def origin(self) -> Origin:
@@ -62,13 +62,15 @@ class Service:
         return self.image.value if self.image is not None else ""
 
     @cached_property
-    def program(self) -> tuple[str, str]:
+    def image_owner_and_name(self) -> tuple[str, str]:
         """Return the owner ("" if none) and name of the image, in lower case, without registry and tag."""
         path = (self.image.value if self.image else "").partition("@")[0]
         head, _, tag = path.rpartition(":")
         # A slash after the last colon means that it is a registry's port, not a tag.
-        parts = (path if "/" in tag or not head else head).lower().split("/")
-        return (parts[-2] if len(parts) > 1 else "", parts[-1])
+        has_tag = bool(head) and "/" not in tag
+        *folders, name = (head if has_tag else path).lower().split("/")
+        owner = folders[-1] if folders else ""
+        return owner, name
 
     @cached_property
     def words(self) -> list[str]:
@@ -94,10 +96,14 @@ class Service:
     @cached_property
     def script(self) -> list[str]:
         """Return the words of `entrypoint` and `command`, with a shell script split into its words too."""
-        return [inner for word in self.words for inner in (words_of([word]) if re.search(r"\s", word) else [word])]
+        words: list[str] = []
+        for word in self.words:
+            is_script = re.search(r"\s", word) is not None
+            words += words_of([word]) if is_script else [word]
+        return words
 
     @cached_property
-    def test(self) -> list[str]:
+    def health_check_words(self) -> list[str]:
         """Return the words of the health check's command."""
         part = self.spec.at("healthcheck", "test").last
         if part is None:
@@ -112,13 +118,16 @@ class Service:
         The health check of a worker only looks for its process. A port that only its own host reaches does not count,
         because it is there for health checks.
         """
-        if self.spec["expose"] or self.is_open:
+        if self.spec["expose"] or self.has_public_port:
             return False
-        tokens = {*self.tokens, *(token for word in self.words for token in _TOKEN.sub("-", word.lower()).split("-"))}
-        return bool(tokens & WORKERS) or any(word in _PROCESS_LISTERS for word in self.test)
+        tokens = {
+            *self.name_words,
+            *(token for word in self.words for token in _WORD_SEPARATOR.sub("-", word.lower()).split("-")),
+        }
+        return bool(tokens & WORKERS) or any(word in _PROCESS_LISTERS for word in self.health_check_words)
 
     @property
-    def is_open(self) -> bool:
+    def has_public_port(self) -> bool:
         """Return whether the service publishes a port that other hosts can reach."""
         return any(not self._is_local(port) for port in self.spec["ports"].each())
 
@@ -138,9 +147,13 @@ class Service:
     def _host_port(self, port: Part) -> str:
         """Return the host's port in an entry of `ports`, or "" if it names none."""
         text = self.spec.scope.text(port["published"] if port.is_mapping else port)
-        parts = (text.known or "").split(":") if text is not None else []
-        # The short syntax is `[IP:]HOST:CONTAINER`.
-        return "".join(parts[-1:] if port.is_mapping else parts[-2:-1])
+        if text is None:
+            return ""
+        fields = (text.known or "").split(":")
+        if port.is_mapping:
+            return fields[-1]
+        # The short syntax is `[[IP:]HOST:]CONTAINER`.
+        return fields[-2] if len(fields) > 1 else ""
 
     @property
     def is_layer(self) -> bool:
@@ -199,7 +212,7 @@ class Service:
             return {}
         known = self.spec.scope.of(item.file)
         return {
-            key: Variable(key, text and without_tokens(text), origin, own=False)
+            key: Variable(key, text and without_tokens(text), origin, is_inline=False)
             for key, text, origin in variables_of(file, known)
         }
 
@@ -224,9 +237,9 @@ class Service:
         return named or {"default": Layers((), self.spec.scope, "default")}
 
     @cached_property
-    def tokens(self) -> tuple[str, ...]:
+    def name_words(self) -> tuple[str, ...]:
         """Return the words of the service's name, in lower case."""
-        return tuple(_TOKEN.sub("-", self.key.lower()).strip("-").split("-"))
+        return tuple(_WORD_SEPARATOR.sub("-", self.key.lower()).strip("-").split("-"))
 
     @property
     def is_restarted(self) -> bool:
@@ -245,7 +258,7 @@ class Service:
         mode = self.spec.at("deploy", "mode").known() or ""
         if mode.endswith("-job"):
             return True
-        return not self.is_kept_running and (not _ONE_OFF_WORDS.isdisjoint(self.tokens) or self._runs_a_task)
+        return not self.is_kept_running and (not _ONE_OFF_WORDS.isdisjoint(self.name_words) or self._runs_a_task)
 
     @property
     def _runs_a_task(self) -> bool:
@@ -255,14 +268,20 @@ class Service:
         """
         if self.spec["expose"] or self.is_worker or (self.spec["entrypoint"] and self.spec["command"]):
             return False  # an entrypoint often prepares, and then runs the command
-        script = " ".join(self.words[2:]) if "-c" in self.words[1:2] else " ".join(self.words)
-        last = re.split(r"&&|[;\n]", script.strip("; \n"))[-1] or self.spec.at("build", "dockerfile").known() or ""
-        command, _, options = last.lower().partition(" -")
-        tokens = {token for word in command.split() for token in _TOKEN.split(word.rpartition("/")[2])}
-        # `migrate.sh -- app` and `app & migrate` run more than their first and last words say.
-        if "&" in script.replace("&&", "") or " -- " in last:
+        is_shell_script = self.words[1:2] == ["-c"]  # `sh -c SCRIPT`
+        script = " ".join(self.words[2:] if is_shell_script else self.words)
+        commands = re.split(r"&&|[;\n]", script.strip("; \n"))
+        last_command = commands[-1] or self.spec.at("build", "dockerfile").known() or ""
+        # `app & migrate` and `migrate.sh -- app` also start the application.
+        if "&" in script.replace("&&", "") or " -- " in last_command:
             return False
-        return bool(tokens & _TASK_WORDS) and _KEEPS_RUNNING_WORDS.isdisjoint({*tokens, *_TOKEN.split(options)})
+
+        before_options, _, options = last_command.lower().partition(" -")
+        base_names = [word.rpartition("/")[2] for word in before_options.split()]
+        tokens = {token for name in base_names for token in _WORD_SEPARATOR.split(name)}
+        if tokens.isdisjoint(_TASK_WORDS):
+            return False
+        return _KEEPS_RUNNING_WORDS.isdisjoint({*tokens, *_WORD_SEPARATOR.split(options)})
 
 
 def _entries_by_name(stated: Layers) -> dict[str, Layers]:

@@ -59,38 +59,48 @@ class Projects:
         self._verdicts: dict[str, Entry] = {}
         """Why each development file is left out. Ignored for files that a chosen project uses."""
         non_empty = repository.select((path for path, file in files.items() if file.documents), FORM, are_read=False)
-        self._paths = [file.path for file in repository.keep(ComposeFile(path, FORM) for path in non_empty)]
-        self._bases = [path for path in self._paths if _BASE_WORDS.issuperset(distinctive_words(path))]
+        self._candidate_paths = [file.path for file in repository.keep(ComposeFile(path, FORM) for path in non_empty)]
+        self._bases = [path for path in self._candidate_paths if _BASE_WORDS.issuperset(distinctive_words(path))]
 
     def stacks(self) -> list[Stack]:
         """Return the stacks of the projects that selection chooses, and record the role of every Compose file."""
-        folders = dict.fromkeys(map(posixpath.dirname, self._paths))
-        candidates = [layers for folder in folders if (layers := self._layers_in(folder))]
-        used_paths = {path for layers in candidates for path in self._files_used_by(layers)}
         repository = self._repository
-        projects = [self._describe_project(layers) for layers in candidates if layers[-1] not in used_paths]
+        projects = self._candidate_projects()
         rejected = repository.rejected_among(projects)
         for project, verdict in rejected.items():
             # The files of a project that is rejected for another reason are recorded as spare layers below.
             if verdict.role == "development":
                 self._verdicts.update(dict.fromkeys(project.layers, verdict))
         chosen = [project for project in projects if project not in rejected]
+        # Projects in the paths that the user configured come first, then those that cover the whole system.
         chosen.sort(
             key=lambda project: (
                 not repository.lies_in_stated(project.path),
                 not covers_whole_system(repository, project),
             )
         )
+        self._record_file_roles(chosen)
+        pipeline_variables = repository.pipelines.variables() if chosen else frozenset()
+        return [self._stack(project.layers, pipeline_variables) for project in chosen]
+
+    def _candidate_projects(self) -> list[Project]:
+        """Return the project of each folder, unless a project includes, extends or overrides its top file."""
+        folders = dict.fromkeys(map(posixpath.dirname, self._candidate_paths))
+        candidates = [layers for folder in folders if (layers := self._layers_in(folder))]
+        used_paths = {path for layers in candidates for path in self._files_used_by(layers)}
+        return [self._describe_project(layers) for layers in candidates if layers[-1] not in used_paths]
+
+    def _record_file_roles(self, chosen: Sequence[Project]) -> None:
+        """Record each Compose file as deployed by a chosen project, left out for a known reason, or an unused layer."""
+        repository = self._repository
         repository.select([project.path for project in chosen], FORM)
-        for path in self._paths:
+        for path in self._candidate_paths:
             if any(path in project.paths for project in chosen):
                 repository.deploys(path, FORM)
             elif path in self._verdicts:
                 repository.leave_out(path, self._verdicts[path])
             else:
                 repository.keeps(SpareLayer(path, FORM, posixpath.basename(path) in OVERRIDES))
-        replaced = repository.pipelines.variables() if chosen else frozenset()
-        return [self._stack(project.layers, replaced) for project in chosen]
 
     def _describe_project(self, layers: Sequence[str]) -> Project:
         """Return the facts about these layers that selection uses to keep or reject the project."""
@@ -120,7 +130,8 @@ class Projects:
         """Return the deployments in the repository that have not been read."""
         record_unreadable(self._repository)
         if not has_main_deployment(self._repository) and serves_requests(self._repository):
-            return [UnreadDeployment()]  # a Procfile is read after Compose
+            # A Procfile serves requests. It counts as unread here because it is only read after Compose.
+            return [UnreadDeployment()]
         record_pipeline(self._repository)
         return list(unread_deployments(self._repository))
 
@@ -143,32 +154,42 @@ class Projects:
                     yield used
 
     def _layers_in(self, folder: str) -> list[str]:
-        """Return the files of the folder's project, the lowest layer first. A base may be in another folder."""
-        paths = [path for path in self._paths if posixpath.dirname(path) == folder]
+        """Return the files of the folder's project, the lowest layer first. A base may be in another folder.
+
+        The first of these wins: the files that the user configured, those that the wanted environment's env file lists,
+        those named after that environment, those that look made for deployment, and Compose's defaults.
+        """
+        paths = [path for path in self._candidate_paths if posixpath.dirname(path) == folder]
         user_chosen = sorted(filter(self._repository.is_stated, paths), key=lambda path: len(distinctive_words(path)))
         if user_chosen:
             return list(dict.fromkeys((*self._base_layers(user_chosen[0]), *user_chosen)))
+
         paths.sort(key=lambda path: self._wanted.rank(self._repository.name_of(path)))
-        named = [path for path in paths if self._wanted.matches(posixpath.basename(path))]
-        named = [path for path in named if is_wanted(self._repository, path)]
+        for_environment = [path for path in paths if self._wanted.matches(posixpath.basename(path))]
+        for_environment = [path for path in for_environment if is_wanted(self._repository, path)]
         if (env_file := self._env_file_in(folder)) and (listed := self._listed_in(env_file)):
             return listed
-        if not named:
-            named = [path for path in paths if self._is_deployment_file(path)]
-        if named:
-            main, *alternatives = named
-            stacks = [path for path in paths if path not in named and self._is_swarm_stack([path])]
-            return self._with_other_services([*self._base_layers(main), main], [*alternatives, *stacks])
+        if not for_environment:
+            for_environment = [path for path in paths if self._is_deployment_file(path)]
+        if for_environment:
+            main, *alternatives = for_environment
+            swarm_stacks = [path for path in paths if path not in for_environment and self._is_swarm_stack([path])]
+            return self._with_other_services([*self._base_layers(main), main], [*alternatives, *swarm_stacks])
 
-        # Nothing is specific to the wanted environment, so use what a plain `docker compose up` would.
+        return self._default_layers(folder, paths)
+
+    def _default_layers(self, folder: str, paths: list[str]) -> list[str]:
+        """Return the files that a plain `docker compose up` would use, or else the self-contained `paths`."""
         dotenv = posixpath.join(folder, ".env")
         if not self._is_for_other_environment(dotenv) and (listed := self._listed_in(dotenv)):
             return listed
+
         default, override = (first_existing(self._repository, folder, names) for names in (DEFAULTS, OVERRIDES))
         if default in paths:
             layers = [*self._base_layers(default), default]
             is_used = override in paths and self._keep_or_record_verdict(override)
             return [*layers, override] if override and is_used else layers
+
         self_contained = [
             path for path in paths if has_compose_file_name(path) or is_named_to_deploy(self._repository, path)
         ]
@@ -188,16 +209,16 @@ class Projects:
 
     def _listed_in(self, env_file: str) -> list[str]:
         """Return the candidate Compose files that `COMPOSE_FILE` names in an env file."""
-        return [path for path in files_listed_in(self._repository, env_file) if path in self._paths]
+        return [path for path in files_listed_in(self._repository, env_file) if path in self._candidate_paths]
 
     def _is_for_other_environment(self, env_file: str) -> bool:
         """Return whether an env file's `COMPOSE_FILE` names a layer of another environment.
 
         Then its other layers and its values belong to that environment too.
         """
-        return any(
-            path in self._files and path not in self._paths for path in files_listed_in(self._repository, env_file)
-        )
+        listed = files_listed_in(self._repository, env_file)
+        rejected_by_selection = self._files.keys() - self._candidate_paths
+        return not rejected_by_selection.isdisjoint(listed)
 
     def _with_other_services(self, layers: list[str], others: Sequence[str]) -> list[str]:
         """Return the layers and those of `others` that add only new services."""
@@ -237,12 +258,12 @@ class Projects:
         bases.sort(key=lambda other: (-other.count("/"), _BASE_WORDS.isdisjoint(distinctive_words(other))))
         for base in bases:
             # A file that is named as a base, or has an override next to it, is meant to be shared by all environments.
-            is_shared = first_existing(self._repository, folder, OVERRIDES) or not _BASE_WORDS.isdisjoint(
-                distinctive_words(base)
-            )
+            has_override = first_existing(self._repository, folder, OVERRIDES) is not None
+            is_shared = has_override or not _BASE_WORDS.isdisjoint(distinctive_words(base))
+            # Only a variant, such as `compose.prod.yaml`, builds on a shared file without needing its services.
             is_shared_base = posixpath.dirname(base) == folder and is_shared and distinctive_words(path)
             defined_by_base = undefined - self._undefined_services([base, path])
-            if defined_by_base or (is_shared_base and self._verdict_on(base) is None):
+            if defined_by_base or (is_shared_base and self._reason_to_leave_out(base) is None):
                 return [base]
         return []
 
@@ -251,11 +272,12 @@ class Projects:
         candidates = []
         if is_wanted(self._repository, path):
             for folder, names in self._commands:
+                # The command may run in the script's folder, in the searched folder or next to the file.
                 for start in dict.fromkeys((folder, self._repository.folder, posixpath.dirname(path))):
                     layers = [posixpath.normpath(posixpath.join(start, name)) for name in names]
                     # Drop files that selection rejected, which another branch of the script may have added.
-                    layers = [layer for layer in layers if layer in self._paths or layer not in self._files]
-                    if path in layers[1:] and all(layer in self._paths for layer in layers):
+                    layers = [layer for layer in layers if layer in self._candidate_paths or layer not in self._files]
+                    if path in layers[1:] and all(layer in self._candidate_paths for layer in layers):
                         candidates.append(layers[: layers.index(path)])
         # Take the shortest list, because longer ones add optional files.
         return min(candidates, key=len, default=[])
@@ -269,20 +291,21 @@ class Projects:
         workflows = self._repository.matching(r".*\.github/workflows/")
         scripts = (*self._repository.named(*_SCRIPT_FILES), *self._repository.pipelines.scripts_without_extension())
         commands = []
-        for path in dict.fromkeys((*self._paths, *workflows, *scripts)):
-            file = self._repository.file(path) if self._repository.resolve("", path) else None
+        for path in dict.fromkeys((*self._candidate_paths, *workflows, *scripts)):
+            is_inside_repository = bool(self._repository.resolve("", path))
+            file = self._repository.file(path) if is_inside_repository else None
             if file and "compose" in file.text:
                 commands += [(posixpath.dirname(path), names) for names in _files_by_line(file.text)]
         return [(folder, names) for folder, names in commands if len(names) > 1]
 
-    def _verdict_on(self, path: str) -> Entry | None:
+    def _reason_to_leave_out(self, path: str) -> Entry | None:
         """Return selection's reason to leave a file out as a layer, or None if it keeps the file."""
         layer = Layer(path, FORM, facts_of(self._documents([path])))
         return self._repository.rejected_among([layer]).get(layer)
 
     def _keep_or_record_verdict(self, path: str) -> bool:
         """Return whether selection keeps a file as a layer. If not, store its reason."""
-        if (verdict := self._verdict_on(path)) is not None:
+        if (verdict := self._reason_to_leave_out(path)) is not None:
             self._verdicts[path] = verdict
         return verdict is None
 
@@ -313,24 +336,32 @@ def _files_by_line(script: str) -> Iterator[list[str]]:
 
     This includes the files in variables that the line uses or appends to, as in Makefiles and justfiles.
     """
-    variables: dict[str, list[str]] = {}
+    files_by_variable: dict[str, list[str]] = {}
     # Join continued lines and multi-line arrays.
     script = _OPEN_BRACKET.sub(lambda match: " ".join(match[0].split()), re.sub(r"\\\r?\n", " ", script))
     for line in script.splitlines():
-        assigned = _ASSIGNMENT.match(line.lstrip())
+        rest = line
+        assigned_variable = None
+        if assignment := _ASSIGNMENT.match(line.lstrip()):
+            assigned_variable, operator_prefix = assignment.groups()
+            # With `+=`, keep the variable's name in the line, so that its earlier files are included.
+            if operator_prefix != "+":
+                rest = line.lstrip()[assignment.end() :]
+
         names: list[str] = []
-        # With `+=`, keep the variable's name, so that its earlier files are included.
-        rest = line.lstrip()[assigned.end() :] if assigned and assigned[2] != "+" else line
-        is_command = _COMMAND.search(line)
+        is_compose_command = _COMMAND.search(line)
         for word in re.split(r"[\s:;=\"'`(){}+]+", rest):
-            is_file = is_command and word.endswith((".yml", ".yaml"))
-            names += [with_slashes(word)] if is_file else variables.get(word.lstrip("$"), [])
+            if is_compose_command and word.endswith((".yml", ".yaml")):
+                names.append(with_slashes(word))
+            else:
+                names += files_by_variable.get(word.lstrip("$"), [])
         names = list(dict.fromkeys(names))
-        if assigned:
-            variables[assigned[1]] = names
+        if assigned_variable is not None:
+            files_by_variable[assigned_variable] = names
         yield names
 
 
 def _is_above(path: str, folder: str) -> bool:
     """Return whether a file is in `folder`, or in a folder above it."""
-    return f"/{folder}/".startswith(f"/{path}".rpartition("/")[0] + "/")
+    file_folder, _, _ = f"/{path}".rpartition("/")
+    return f"/{folder}/".startswith(f"{file_folder}/")

@@ -51,10 +51,10 @@ class UnreadInputs:
         return extent_of_values(parts).union(*(extent_of_span(origins[name]) for name in names))
 
     def of_references(self, references: Part) -> Extent:
-        """Return the inputs of all Compose files that an `include` or `extends.file` may name, at any depth."""
+        """Return the lines that affect the services of the files that an `include` or `extends.file` may name."""
         lines: set[tuple[str, int]] = set()
         waiting = [references]
-        for reference in waiting:
+        for reference in waiting:  # the list grows as nested references are found
             lines |= self.of_values([reference])
             for document in self._new_documents(reference):
                 lines |= self.of_service(document["services"].values())
@@ -71,7 +71,8 @@ class UnreadInputs:
             self._visited.add(path)
             for document in repository.documents(path):
                 if document.file not in self._read and (document["services"].is_mapping or document["include"]):
-                    self._scope.set_variables(document.file, self._scope.of(reference.file))
+                    inherited_variables = self._scope.of(reference.file)
+                    self._scope.set_variables(document.file, inherited_variables)
                     yield document
 
     def _files_at(self, names: Iterable[Part]) -> Iterator[tuple[Repository, str]]:

@@ -54,16 +54,10 @@ def _draft_proxy(document: Part, file: SourceFile, is_only_file: bool, draft: Dr
     proxy = draft.component("services", _proxy_name(document, file, is_only_file, draft), origin)
     proxy.state("technology", "envoy", origin)
     listeners = list(static["listeners"].each())
-    slugs = {use.cluster: technology for listener in listeners for use, technology in technologies_of(listener)}
-    clusters = {}
-    for part in static["clusters"].each():
-        cluster = Cluster(part, part["name"].text() or "", list(hosts_of(part)))
-        if not points_at_proxy(cluster, document, listeners):
-            draft_cluster(cluster, slugs.get(cluster.name), proxy, draft)
-        clusters[cluster.name] = cluster
+    clusters = _draft_clusters(document, listeners, proxy, draft)
     uses = [use for listener in listeners for use in uses_of(listener)]
     uses += [
-        ClusterUse(cluster, used_at, aside=True)
+        ClusterUse(cluster, used_at, is_async=True)
         for key in TELEMETRY_KEYS
         for cluster, used_at in clusters_named_in(field_at(document, key))
     ]
@@ -75,6 +69,20 @@ def _draft_proxy(document: Part, file: SourceFile, is_only_file: bool, draft: Dr
     _state_control_plane(document, proxy, clusters)
     _state_idle_timeout(listeners, proxy)
     _note_gaps(document, uses, clusters, draft)
+
+
+def _draft_clusters(document: Part, listeners: Sequence[Part], proxy: Component, draft: Draft) -> dict[str, Cluster]:
+    """Return the static clusters by name, and draft components for those that don't lead back to the proxy."""
+    technology_by_cluster = {
+        use.cluster: technology for listener in listeners for use, technology in technologies_of(listener)
+    }
+    clusters = {}
+    for part in field_at(document, "static_resources")["clusters"].each():
+        cluster = Cluster(part, part["name"].text() or "", list(hosts_of(part)))
+        if not points_at_proxy(cluster, document, listeners):
+            draft_cluster(cluster, technology_by_cluster.get(cluster.name), proxy, draft)
+        clusters[cluster.name] = cluster
+    return clusters
 
 
 def _proxy_name(document: Part, file: SourceFile, is_only_file: bool, draft: Draft) -> str:

@@ -27,10 +27,10 @@ def state_use(proxy: Component, cluster: Cluster, use: ClusterUse, draft: Draft)
         if use.repeats_a_write:
             call.state("access", "write", use.origin.noted("the route matches POST or PATCH"))
         if use.route is not None:
-            _state_timeout_and_retries(call, use.route, use.shared, draft)
-        elif not had_call and (use.aside or not use.required):
+            _state_timeout_and_retries(call, use.route, use.virtual_host, draft)
+        elif not had_call and (use.is_async or not use.required):
             call.state("required", False, use.origin)
-            if use.aside:
+            if use.is_async:
                 call.state("async", True, use.origin)
         _state_limits(call, cluster.part, has_no_route=use.route is None)
 
@@ -44,6 +44,8 @@ def _state_timeout_and_retries(call: Statement, route: Part, virtual_host: Part 
     retry_count = (retries["value"] or retries).integer() if retries else 1
     # Without `retry_on` no failure is retried, and the only attempt ends with `per_try_timeout`.
     has_single_attempt = bool(policy) and (retry_count == 0 or not retry_on)
+
+    # 0 means no timeout, and None an unknown one.
     total_seconds, timeout_origin = _route_timeout(route, draft)
     if has_single_attempt and total_seconds is not None:
         attempt_seconds = seconds_in(per_try)
@@ -52,9 +54,11 @@ def _state_timeout_and_retries(call: Statement, route: Part, virtual_host: Part 
             timeout_origin = per_try.origin
     if total_seconds is not None:
         call.state("timeout", duration(total_seconds) if total_seconds else "none", timeout_origin)
+
     if has_single_attempt:
         call.state("retries", "none", retries.origin if retry_count == 0 else policy.origin.noted("no `retry_on`"))
-    if has_single_attempt or not policy:
+        return
+    if not policy:
         return
     note = "including the first attempt" if retries else "Envoy's default, including the first attempt"
     call.state(
@@ -66,6 +70,11 @@ def _state_timeout_and_retries(call: Statement, route: Part, virtual_host: Part 
         call.state(
             "retries.per_try_timeout", duration(total_seconds), timeout_origin.noted("capped by the overall timeout")
         )
+    _state_backoff(call, policy)
+
+
+def _state_backoff(call: Statement, policy: Part) -> None:
+    """Set the backoff intervals of a retry policy. Envoy's backoff is always exponential, with full jitter."""
     back_off = field_at(policy, "retry_back_off")
     for name, key in (("base", "base_interval"), ("max", "max_interval")):
         call.state(f"retries.{name}", duration_of(field_at(back_off, key)), field_at(back_off, key).origin)
@@ -108,6 +117,7 @@ def _state_limits(call: Statement, cluster: Part, has_no_route: bool) -> None:
 
 
 def _state_outlier_ejection(call: Statement, outliers: Part) -> None:
+    """Set when and for how long a failing host is ejected, unless ejection for consecutive 5xx errors is off."""
     if not outliers:
         return
     failures = field_at(outliers, "consecutive_5xx")

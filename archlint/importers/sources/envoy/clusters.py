@@ -60,7 +60,8 @@ def draft_cluster(cluster: Cluster, technology: tuple[Section, str] | None, prox
     """
     origin = cluster.part["name"].value_origin
     existing = {host: component for host, _ in cluster.hosts if (component := draft.reached_by(host)) is not None}
-    if existing and len(existing) == len({host for host, _ in cluster.hosts}):
+    are_all_hosts_known = len(existing) == len({host for host, _ in cluster.hosts})
+    if existing and are_all_hosts_known:
         cluster.targets = list(dict.fromkeys(component.name for component in existing.values()))
         targets = [component for component in existing.values() if component.name != proxy.name]
     else:
@@ -68,7 +69,8 @@ def draft_cluster(cluster: Cluster, technology: tuple[Section, str] | None, prox
         targets = [target]
         cluster.targets = [target.name]
         if technology is not None:
-            target.state("technology", technology[1], origin)
+            _, slug = technology
+            target.state("technology", slug, origin)
         _state_instances_and_zones(cluster, target)
     for target in dict.fromkeys(targets):
         _state_health_check(cluster.part, target)

@@ -32,6 +32,7 @@ def duration_of(part: Part) -> str | None:
 def settings_of(envoy_filter: Part) -> Part:
     """Return the configuration of a filter, from `typed_config` or `config`."""
     typed = field_at(envoy_filter, "typed_config")
+    # A `TypedStruct` wraps the configuration in `value`.
     if typed["value"].is_mapping:
         return typed["value"]
     return typed or envoy_filter["config"]

@@ -26,13 +26,13 @@ TELEMETRY_KEYS = ("access_log", "tracing", "stats_sinks", "http_tracer")
 
 @dataclass(frozen=True, slots=True)
 class ClusterUse:
-    """One use of a cluster. `shared` is the route's virtual host; `aside` means that no request waits for it."""
+    """One use of a cluster. `is_async` means that no request waits for it."""
 
     cluster: str
     origin: Origin
     route: Part | None = None
-    shared: Part | None = None
-    aside: bool = False
+    virtual_host: Part | None = None
+    is_async: bool = False
     required: bool = True
     repeats_a_write: bool = False
 
@@ -50,6 +50,7 @@ def technologies_of(listener: Part) -> Iterator[tuple[ClusterUse, tuple[Section,
         f"{network_filter['name'].text()} {settings_of(network_filter)['@type'].text()}" for network_filter in filters
     )
     for word, section, slug in _PROTOCOL_FILTERS:
+        # A filter's name has the word in snake case (`redis_proxy`), and its type in camel case (`RedisProxy`).
         if word in names or word.replace("_", "") in names.lower():
             for network_filter in filters:
                 for cluster, origin in clusters_named_in(network_filter):
@@ -65,20 +66,26 @@ def uses_of(listener: Part) -> Iterator[ClusterUse]:
                 yield from _uses_in_route(route, host)
         for http_filter in field_at(settings, "http_filters").each():
             filter_settings = settings_of(http_filter)
-            required = not field_at(filter_settings, "failure_mode_allow").flag()
-            # Unlike other filters, the rate limiter lets requests through by default if its service fails.
-            if field_at(filter_settings, "rate_limit_service"):
-                required = bool(field_at(filter_settings, "failure_mode_deny").flag())
-            is_off = field_at(filter_settings, "filter_enabled", "default_value", "numerator").integer() == 0
-            if not is_off:
-                for cluster, origin in clusters_named_in(filter_settings):
-                    yield ClusterUse(cluster, origin, required=required)
+            yield from _uses_in_http_filter(filter_settings)
         for key in TELEMETRY_KEYS:
             for cluster, origin in clusters_named_in(field_at(settings, key)):
-                yield ClusterUse(cluster, origin, aside=True)
+                yield ClusterUse(cluster, origin, is_async=True)
+        # A filter that is not for HTTP, such as a TCP proxy, names its clusters directly.
         if not field_at(settings, "route_config") and not field_at(settings, "http_filters"):
             for cluster, origin in clusters_named_in(settings):
                 yield ClusterUse(cluster, origin)
+
+
+def _uses_in_http_filter(filter_settings: Part) -> Iterator[ClusterUse]:
+    """Yield the clusters that an enabled HTTP filter calls. They are required unless the filter fails open."""
+    required = not field_at(filter_settings, "failure_mode_allow").flag()
+    # Unlike other filters, the rate limiter lets requests through by default if its service fails.
+    if field_at(filter_settings, "rate_limit_service"):
+        required = bool(field_at(filter_settings, "failure_mode_deny").flag())
+    is_off = field_at(filter_settings, "filter_enabled", "default_value", "numerator").integer() == 0
+    if not is_off:
+        for cluster, origin in clusters_named_in(filter_settings):
+            yield ClusterUse(cluster, origin, required=required)
 
 
 def _repeats_a_write(route: Part, host: Part) -> bool:
@@ -87,14 +94,14 @@ def _repeats_a_write(route: Part, host: Part) -> bool:
     if field_at(policy, "num_retries").integer() == 0 or not resends(retry_conditions(policy)):
         return False
     # The route, its retry policy, or both may select requests by their method.
-    conditions = (route["match"]["headers"], field_at(policy, "retriable_request_headers"))
-    if any(map(demands_a_key, conditions)):
+    header_matchers = (route["match"]["headers"], field_at(policy, "retriable_request_headers"))
+    if any(map(demands_a_key, header_matchers)):
         return False
     # A route takes what matches all its headers; a policy retries what matches any.
-    routed, retried = map(_method_matchers, conditions)
-    if not all(map(names_a_write, routed)):
+    routed_methods, retried_methods = map(_method_matchers, header_matchers)
+    if not all(map(names_a_write, routed_methods)):
         return False
-    return any(map(names_a_write, retried or routed))
+    return any(map(names_a_write, retried_methods or routed_methods))
 
 
 def _method_matchers(headers: Part) -> list[Part]:
@@ -102,10 +109,11 @@ def _method_matchers(headers: Part) -> list[Part]:
 
 
 def _uses_in_route(route: Part, host: Part) -> Iterator[ClusterUse]:
+    """Yield the clusters that a route mirrors requests to, and those that it sends them to."""
     action = route["route"]
     repeats_a_write = _repeats_a_write(route, host)
     for cluster, origin in clusters_named_in(field_at(action, "request_mirror_policies")):
-        yield ClusterUse(cluster, origin, aside=True)
+        yield ClusterUse(cluster, origin, is_async=True)
     name = action["cluster"]
     if name.text():
         yield ClusterUse(name.text() or "", name.origin, action, host, repeats_a_write=repeats_a_write)

@@ -27,11 +27,11 @@ class Tracing:
         self._traces = Traces(spans)
         self._graph = graph
         self._draft = draft
-        self._covered_spans: set[int] = set()
+        self._handled_span_ids: set[int] = set()
         self._messages: list[tuple[Span, Message]] = []
         self._brokers: list[str] = []
         """The broker's name for each entry of `_messages`."""
-        self._times: dict[str, list[float]] = {}
+        self._durations: dict[str, list[float]] = {}
         self._trace_ids: dict[str, set[str]] = {}
         """By component: the IDs of the traces that its durations come from."""
 
@@ -69,10 +69,11 @@ class Tracing:
             _state_publish_or_consume(component, f"{broker.name}/{topic}", span, message)
 
     def _add_calls_between_services(self) -> None:
+        """Add a call for each span whose parent is in another service, unless a broker lies between them."""
         for parent, span in self._traces.crossings():
             source = self._traces.name(parent)
             target = self._traces.name(span)
-            self._covered_spans.add(id(parent))
+            self._handled_span_ids.add(id(parent))
             is_message = span.kind == "consumer" or parent.kind == "producer"
             if is_message and self._is_via_broker(parent, span):
                 continue
@@ -88,7 +89,7 @@ class Tracing:
         received = message_of(consumer)
         # A producer that names no topic sent to the topic that was consumed.
         if sent is None and received is not None and producer.kind == "producer":
-            self._messages.append((producer, Message(received.broker, received.topic, True, None)))
+            self._messages.append((producer, Message(received.broker, received.topic, publishes=True, group=None)))
         return sent is not None or received is not None
 
     def _skip_nested_client_spans(self) -> None:
@@ -100,7 +101,7 @@ class Tracing:
                 parent_says_more = message_of(parent) is not None or (
                     parent_peer is not None and parent_peer.kind == "store"
                 )
-                self._covered_spans.add(id(span if parent_says_more else parent))
+                self._handled_span_ids.add(id(span if parent_says_more else parent))
 
     def _untraced_peers(self) -> Iterator[tuple[Span, Peer]]:
         """Yield each outgoing span that no service answered with a span, with its peer. Also collect the messages."""
@@ -109,7 +110,7 @@ class Tracing:
             message = message_of(span)
             if message is not None:
                 self._messages.append((span, message))
-            elif id(span) not in self._covered_spans and _is_outgoing(span):
+            elif id(span) not in self._handled_span_ids and _is_outgoing(span):
                 peer = peer_of(span)
                 if peer is not None:
                     yield span, peer
@@ -120,6 +121,10 @@ class Tracing:
             self._draft.note(note, unnamed[0].origin, kind="unnamed-calls", subjects=[])
 
     def _add_call_to_peer(self, span: Span, peer: Peer, names: PeerNames) -> None:
+        """Add the call of an outgoing span. If its target isn't a traced service, add a component for that too.
+
+        A peer of the kind "other" is neither a datastore nor a broker, so it may be a service or an external.
+        """
         source = self._traces.name(span)
         target = None
         if peer.kind == "other":
@@ -139,11 +144,12 @@ class Tracing:
     def _record_duration(self, name: str, span: Span) -> None:
         """Record the duration of a successful span for the component `name`."""
         if span.seconds is not None and not span.failed:
-            self._times.setdefault(name, []).append(span.seconds)
-            self._trace_ids.setdefault(name, set()).add(span.key[0])
+            self._durations.setdefault(name, []).append(span.seconds)
+            trace_id, _ = span.key
+            self._trace_ids.setdefault(name, set()).add(trace_id)
 
     def _add_latency_percentiles(self) -> None:
-        for name, times in self._times.items():
+        for name, times in self._durations.items():
             component = self._graph.components.get(name)
             traces = len(self._trace_ids[name])
             if component is None or traces < MIN_TRACES:

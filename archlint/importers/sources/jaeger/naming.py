@@ -24,7 +24,10 @@ class PeerNames:
     def name(self, peer: Peer) -> str:
         """Return the component name of a peer. A store or broker never gets the name of a calling service."""
         name = _stated_name(peer) or self._name_by_technology(peer)
-        return f"{name}-{as_name(peer.system) or peer.kind}" if peer.kind != "other" and name in self._taken else name
+        is_store_or_broker = peer.kind != "other"
+        if is_store_or_broker and name in self._taken:
+            return f"{name}-{as_name(peer.system) or peer.kind}"
+        return name
 
     def _name_by_technology(self, peer: Peer) -> str:
         """Return the name of the only named peer of this technology, or else one made of technology and database."""

@@ -46,11 +46,12 @@ class Peer:
     @property
     def section(self) -> Section:
         """Return the section of the manifest that the peer belongs in."""
-        kind = of_slug(self.system) if self.system else None
+        technology = of_slug(self.system) if self.system else None
         if self.kind == "other":
             return "services"
-        fitting = ("brokers",) if self.kind == "broker" else ("datastores", "caches")
-        return kind.section if kind is not None and kind.section in fitting else fitting[0]  # type: ignore[return-value]
+        if self.kind == "broker":
+            return "brokers"
+        return "caches" if technology is not None and technology.section == "caches" else "datastores"
 
     @property
     def technology(self) -> str | None:
@@ -75,8 +76,11 @@ def host_of(span: Span) -> str | None:
     if len(cluster) == 4:  # Istio's `direction|port|subset|host`
         return cluster[3] or None
     url = span.tag("http.url", "url.full")
-    for text in (*(span.tags.get(key) for key in _HOSTS), url if url and "://" in url else None):
-        for address in named_hosts(text or ""):
+    candidates = [span.tags.get(key) for key in _HOSTS]
+    if url and "://" in url:
+        candidates.append(url)
+    for text in candidates:
+        for address in named_hosts(text or ""):  # the first address decides
             return None if is_bare_address(address.host) else address.host.lower()
     return None
 
@@ -96,8 +100,9 @@ def peer_of(span: Span) -> Peer | None:
     host = host_of(span)
     if span.kind in _MESSAGING:
         known_broker = of_slug(name or "")
-        is_broker = known_broker is not None and known_broker.section == "brokers"
-        return Peer("broker", known_broker.slug, name, host) if known_broker is not None and is_broker else None
+        if known_broker is None or known_broker.section != "brokers":
+            return None
+        return Peer("broker", known_broker.slug, name, host)
     return Peer("other", "", name, host) if name or host else None
 
 

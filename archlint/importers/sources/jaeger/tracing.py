@@ -23,16 +23,16 @@ class Traces:
             same_id = self._by_key.setdefault(span.key, [])
             if len(same_id) < _MAX_SPANS_PER_ID:
                 same_id.append(span)
-        self._names = self._names_without_namespace()
-        self._known: dict[str, str] = {}
+        self._short_names = self._names_without_namespace()
+        self._name_by_spelling: dict[str, str] = {}
         for service in dict.fromkeys(span.service for span in self.spans):
-            name = self._names.get(service) or as_name(service)
-            self._known.setdefault(_normalise_name(service), name)
-            self._known.setdefault(_normalise_name(name), name)
+            name = self._short_names.get(service) or as_name(service)
+            self._name_by_spelling.setdefault(_normalise_name(service), name)
+            self._name_by_spelling.setdefault(_normalise_name(name), name)
 
     def name(self, span: Span) -> str:
         """Return the component name of the span's service."""
-        return self._names.get(span.service) or as_name(span.service)
+        return self._short_names.get(span.service) or as_name(span.service)
 
     def _names_without_namespace(self) -> dict[str, str]:
         """Return each service's name without its Istio namespace, where that short name is unique."""
@@ -51,6 +51,7 @@ class Traces:
                 if other.kind == "client" and other is not span:
                     return other
         candidates = self._by_key.get(span.parent, []) if span.parent is not None else []
+        # If a client and a server span share the parent's ID, prefer the one in this span's service.
         return next(
             (other for other in candidates if other.service == span.service), candidates[0] if candidates else None
         )
@@ -66,9 +67,9 @@ class Traces:
         """Return the name of the traced service with this name or host, or None."""
         if not host_or_name:
             return None
-        name = self._known.get(_normalise_name(host_or_name))
+        name = self._name_by_spelling.get(_normalise_name(host_or_name))
         if name is None and not is_outside(host_or_name):
-            name = self._known.get(_normalise_name(host_or_name.split(".")[0]))
+            name = self._name_by_spelling.get(_normalise_name(host_or_name.split(".")[0]))
         return name
 
 

@@ -52,12 +52,19 @@ def draft_from(sources: Sources, draft: Draft) -> None:
     objects = objects_of(sources.files, _target_of)
     draft.production.twins += (duplicate for duplicate, _ in objects.twice)
     mark_possible_targets_unknown((part for file in sources.files for part in file.documents), objects)
-    if excluded := dict.fromkeys(item.address for item in _objects_of_other_environments(objects, sources)):
+
+    excluded = dict.fromkeys(item.address for item in _objects_of_other_environments(objects, sources))
+    if excluded:
         objects = Objects((item for item in objects if item.address not in excluded), objects.twice, objects.templates)
         draft.production.hidden += excluded
     _skip_unsupported_kinds(objects, sources)
     has_gaps = any(not entry.is_secret for entry in sources.inventory.of("unread"))
     draft_objects(objects, draft, is_all_read=not (excluded or has_gaps))
+    _skip_objects_without_kind(sources, draft)
+
+
+def _skip_objects_without_kind(sources: Sources, draft: Draft) -> None:
+    """Report the documents that have `metadata` and `spec`, but lack `kind` or `apiVersion`."""
     for part in (part for file in sources.files for part in file.documents):
         if part["metadata"].is_mapping and part["spec"] and not (part["kind"].text() and part["apiVersion"].text()):
             draft.note("ignored an object that is missing `kind` or `apiVersion`", part.origin)
@@ -104,8 +111,14 @@ def _objects_of_other_environments(objects: Objects, sources: Sources) -> list[O
 
 def _describe_for_selection(item: Object, path: str) -> Member:
     """Return the description of an object by which selection finds its environment."""
-    sort = item.kind, item.namespace
-    return Member(path, "Kubernetes object", item.name, sort, item.kind in _WORKLOAD_KINDS, lambda: item.labels.items())
+    return Member(
+        path,
+        "Kubernetes object",
+        name=item.name,
+        sort=(item.kind, item.namespace),
+        runs=item.kind in _WORKLOAD_KINDS,
+        tags=lambda: item.labels.items(),
+    )
 
 
 IMPORTER = Importer(

@@ -63,23 +63,30 @@ def state_resent_writes(item: Object, objects: Objects, network: Component, call
     attempts = item.annotation(f"{_NEXT_UPSTREAM}-tries")
     enabled_by = conditions if "non_idempotent" in (conditions.text() or "") else None
     if network.stated("technology") in ("nginx", "ingress-nginx"):
+        # The controller's ConfigMap fills in what the annotations leave unset.
         for config in objects.of("ConfigMap"):
             data = config.part["data"]
             if data["retry-non-idempotent"].flag():
                 enabled_by = enabled_by or data["retry-non-idempotent"]
                 conditions = conditions or data["proxy-next-upstream"]
                 attempts = attempts or data["proxy-next-upstream-tries"]
-    words = (conditions.text() or "") if conditions else "error timeout"
+
+    words = (conditions.text() or "") if conditions else "error timeout"  # the default of ingress-nginx
     failures = [failure for word, failure in _FAILURES_AFTER_SENDING.items() if word in words]
     if enabled_by is None or not failures or attempts.integer() == 1:
         return
     if network.stated("retries") is None:
-        default_origin = enabled_by.origin.based_on("default of ingress-nginx")
-        network.state(
-            "retries.attempts", attempts.integer() or 3, attempts.origin if attempts.integer() else default_origin
-        )
-        network.state("retries", {"on": failures, "writes": True}, enabled_by.origin)
+        _state_nginx_retries(network, attempts, failures, enabled_by)
     call.state("access", "write", enabled_by.origin.noted("writes are retried too"))
+
+
+def _state_nginx_retries(network: Component, attempts: Part, failures: list[str], enabled_by: Part) -> None:
+    """Record that ingress-nginx retries these failures, even for writes. It makes 3 attempts by default."""
+    default_origin = enabled_by.origin.based_on("default of ingress-nginx")
+    network.state(
+        "retries.attempts", attempts.integer() or 3, attempts.origin if attempts.integer() else default_origin
+    )
+    network.state("retries", {"on": failures, "writes": True}, enabled_by.origin)
 
 
 def state_backend_timeout(service: Object, objects: Objects, call: Statement) -> None:

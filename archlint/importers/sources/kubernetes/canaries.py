@@ -34,12 +34,15 @@ def with_canary_weights(ingresses: Mapping[Object, list[Entry]], objects: Object
         for canary in ingresses[item]:
             if share is None or _rule_of(canary) not in main_by_rule:
                 continue
-            ingress, main = main_by_rule.pop(_rule_of(canary))  # a rule has at most one canary
-            if share >= 1 and pods.redundancy(canary):
-                position = result[ingress].index(main)
-                result[ingress][position : position + 1] = _after_switch(ingress, main, canary, pods)
+            main_ingress, main = main_by_rule.pop(_rule_of(canary))  # a rule has at most one canary
+            gets_all_traffic = share >= 1
+            if gets_all_traffic and pods.redundancy(canary) > 0:
+                position = result[main_ingress].index(main)
+                result[main_ingress][position : position + 1] = _after_switch(main_ingress, main, canary, pods)
                 result[item].remove(canary)
-            elif not (share or _has_opt_in(item)) or pods.covers(main, canary):
+                continue
+            gets_no_traffic = share == 0 and not _has_opt_in(item)
+            if gets_no_traffic or pods.can_ignore_canary(main, canary):
                 result[item].remove(canary)
     return result
 
@@ -84,15 +87,17 @@ class _Pods:
 
     def redundancy(self, entry: Entry) -> int:
         """Return 0 or 1 if the Service has that many pods, or 2 if it may have more."""
-        counts = [workload.item.spec["replicas"].integer() for workload in self._behind(entry)]
+        counts = [workload.item.spec["replicas"].integer() for workload in self._workloads_behind(entry)]
         if not counts or None in counts:
             return _REDUNDANT
         return min(sum(filter(None, counts)), _REDUNDANT)
 
-    def covers(self, main: Entry, canary: Entry) -> bool:
+    def can_ignore_canary(self, main: Entry, canary: Entry) -> bool:
         """Return whether the canary can be ignored, because it has no pods or runs the main Service's image."""
-        images = {image_name(workload.main) for workload in self._behind(main)}
-        return not self.redundancy(canary) or any(image_name(copy.main) in images for copy in self._behind(canary))
+        images = {image_name(workload.main) for workload in self._workloads_behind(main)}
+        return not self.redundancy(canary) or any(
+            image_name(copy.main) in images for copy in self._workloads_behind(canary)
+        )
 
-    def _behind(self, entry: Entry) -> list[Workload]:
+    def _workloads_behind(self, entry: Entry) -> list[Workload]:
         return self._by_service.get((entry.namespace, entry.service), [])

@@ -57,28 +57,17 @@ _MAX_TEXT_LENGTH = 1024 * 1024
 
 @dataclass(frozen=True, slots=True)
 class GivenAddress:
-    """An address that a pod is given, with its origin. `about` is the name of the variable or flag, or ""."""
+    """An address that a pod is given, with its origin. `setting_name` is its variable or flag, or ""."""
 
     address: Address
     origin: Origin
-    about: str
+    setting_name: str
     is_scraped: bool = False
 
 
 def recognise_stores(workloads: Sequence[Workload], objects: Objects) -> None:
     """Mark a workload as a datastore if it has a volume and others address it like one, as in `mongodb://...`."""
-    unrecognised = [
-        candidate
-        for candidate in workloads
-        if candidate.section == "services" and candidate.runs is None and _has_volume(candidate)
-    ]
-    services = services_of(objects, workloads) if unrecognised else {}
-    by_service = {
-        (service.name, service.namespace): workload
-        for workload in unrecognised
-        for service, selected in services.get(workload, ())
-        if len(selected) == 1
-    }
+    by_service = _possible_stores(workloads, objects)
     if not by_service:
         return
     for caller in workloads:
@@ -91,6 +80,22 @@ def recognise_stores(workloads: Sequence[Workload], objects: Objects) -> None:
             if technology := store_behind(evidence.address.scheme, store.item.name, store.image):
                 store.section = technology.section
                 store.runs = ContainerTechnology(technology, evidence.origin.noted("inferred from its address"))
+
+
+def _possible_stores(workloads: Sequence[Workload], objects: Objects) -> dict[tuple[str, str], Workload]:
+    """Return the unrecognised workloads with a volume, by name and namespace of a Service that selects only them."""
+    unrecognised = [
+        candidate
+        for candidate in workloads
+        if candidate.section == "services" and candidate.runs is None and _has_volume(candidate)
+    ]
+    services = services_of(objects, workloads) if unrecognised else {}
+    return {
+        (service.name, service.namespace): workload
+        for workload in unrecognised
+        for service, selected in services.get(workload, ())
+        if len(selected) == 1
+    }
 
 
 def _has_volume(workload: Workload) -> bool:
@@ -108,17 +113,8 @@ def state_calls(workload: Workload, directory: Directory, objects: Objects, oper
     draft.given_settings.setdefault(component.name, []).append(_settings_of_pod(workload, objects))
     for container in filter(_is_cloud_sql_proxy, workload.containers):
         draft.unresolved_hosts.setdefault(f"{_CLOUD_SQL_PROXY} in '{component.name}'", container.origin)
-    evidence_by_target: dict[Target, GivenAddress] = {}
-    for evidence in _addresses_of_pod(workload, objects):
-        target = directory.host(evidence.address.host, workload.namespace)
-        if target is None and _HOST_SETTING.fullmatch(evidence.about):
-            draft.unresolved_hosts.setdefault(f"{evidence.about} in '{component.name}'", evidence.origin)
-        if target is None or target.name == component.name:
-            continue
-        component.given_address(target.name, evidence.origin)
-        earlier = evidence_by_target.get(target)
-        if earlier is None or (_is_telemetry(earlier) and not _is_telemetry(evidence)):
-            evidence_by_target[target] = evidence
+
+    evidence_by_target = _resolve_addresses(workload, directory, objects, draft)
     single_address_targets = only_addresses(evidence_by_target)
     # The first call to a component wins, so the addresses of read replicas go last.
     for target, evidence in sorted(evidence_by_target.items(), key=lambda pair: pair[0].reads_only):
@@ -128,12 +124,34 @@ def state_calls(workload: Workload, directory: Directory, objects: Objects, oper
             continue
         is_optional = _is_telemetry(evidence) or target.name in operated
         has_no_alternative = target in single_address_targets and not is_optional and workload.section != "jobs"
-        _add_call(component, reached_target(target, draft) if has_no_alternative else target, evidence, is_optional)
+        # A caller with only one pod's address depends on that pod, not on the whole StatefulSet.
+        callee = reached_target(target, draft) if has_no_alternative else target
+        _add_call(component, callee, evidence, is_optional)
+
     called_names = {target.name for target in evidence_by_target}
     for evidence in _addresses_of_init_containers(workload, objects):
         target = directory.host(evidence.address.host, workload.namespace)
         if target is not None and target.name != component.name and target.name not in called_names:
             component.depend(target.name, evidence.origin.noted("waits for it at startup"), phase="startup")
+
+
+def _resolve_addresses(
+    workload: Workload, directory: Directory, objects: Objects, draft: Draft
+) -> dict[Target, GivenAddress]:
+    """Return one of the pod's addresses per target, preferring non-telemetry ones. Record the unresolved hosts."""
+    component = workload.at
+    evidence_by_target: dict[Target, GivenAddress] = {}
+    for evidence in _addresses_of_pod(workload, objects):
+        target = directory.host(evidence.address.host, workload.namespace)
+        if target is None and _HOST_SETTING.fullmatch(evidence.setting_name):
+            draft.unresolved_hosts.setdefault(f"{evidence.setting_name} in '{component.name}'", evidence.origin)
+        if target is None or target.name == component.name:
+            continue
+        component.given_address(target.name, evidence.origin)
+        earlier = evidence_by_target.get(target)
+        if earlier is None or (_is_telemetry(earlier) and not _is_telemetry(evidence)):
+            evidence_by_target[target] = evidence
+    return evidence_by_target
 
 
 def hosts_of(workload: Workload, directory: Directory, objects: Objects) -> Iterator[Reference]:
@@ -174,7 +192,7 @@ def _is_cloud_sql_proxy(container: Part) -> bool:
 
 def _is_telemetry(evidence: GivenAddress) -> bool:
     """Return whether an address is scraped, or is in a variable for telemetry."""
-    return evidence.is_scraped or is_telemetry(evidence.about)
+    return evidence.is_scraped or is_telemetry(evidence.setting_name)
 
 
 def _add_call(component: Component, target: Target, evidence: GivenAddress, is_optional: bool) -> None:
@@ -255,14 +273,15 @@ def _addresses_in_argument(text: str, previous: str) -> Iterator[tuple[str, Addr
         for address in _addresses_in_setting(flag, value):
             yield flag, address
         return
-    if _FLAG.fullmatch(previous) and is_about_callers(previous):
-        return
-    if _FLAG.fullmatch(previous) and _is_address_setting(previous if previous != "-h" else "--host"):
-        for address in named_hosts(text):
-            yield previous, address
-        return
-    if _FLAG.fullmatch(previous) and is_secret(previous):
-        return
+    if _FLAG.fullmatch(previous):  # `text` is that flag's value
+        if is_about_callers(previous):
+            return
+        if _is_address_setting("--host" if previous == "-h" else previous):
+            for address in named_hosts(text):
+                yield previous, address
+            return
+        if is_secret(previous):
+            return
     for address in addresses(text):
         yield "", address
     if " " in text:
@@ -301,7 +320,7 @@ def config_map_value(reference: Part, namespace: str, objects: Objects) -> Part:
     key = reference["key"].text()
     config_map = objects.find("ConfigMap", namespace, name) if name else None
     if config_map is None or key is None:
-        return reference["value"]
+        return reference["value"]  # a reference has no such key, so this is absent
     return config_map.part["data"][key]
 
 
@@ -313,10 +332,11 @@ def expand_variables(text: str, known: dict[str, str]) -> str:
 
     def replacement(match: re.Match[str]) -> str:
         """Return the text for one matched `$(NAME)`."""
-        if match[1] in known:
-            return known[match[1]]
-        service = _SERVICE_HOST.fullmatch(match[1])
-        return service[1].lower().replace("_", "-") if service else match[0]
+        reference, name = match.group(0, 1)
+        if name in known:
+            return known[name]
+        service = _SERVICE_HOST.fullmatch(name)
+        return service[1].lower().replace("_", "-") if service else reference
 
     return _VARIABLE.sub(replacement, text[:_MAX_TEXT_LENGTH])
 
@@ -337,8 +357,8 @@ def _addresses_in_setting(name: str, text: str) -> Iterable[Address]:
 
 def _is_address_setting(name: str) -> bool:
     """Return whether the name of a variable or flag says that its value is an address."""
-    is_name = _NON_ADDRESS_SUFFIX.search(name) is not None and words_of_name(name)[-1:] != ["hostname"]
-    return _ADDRESS_WORD.search(name) is not None and not is_name
+    has_non_address_suffix = _NON_ADDRESS_SUFFIX.search(name) is not None and words_of_name(name)[-1:] != ["hostname"]
+    return _ADDRESS_WORD.search(name) is not None and not has_non_address_suffix
 
 
 def mounted_files(workload: Workload, objects: Objects) -> Iterator[tuple[str, Part]]:

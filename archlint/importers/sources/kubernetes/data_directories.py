@@ -24,16 +24,20 @@ def data_directory_of(store: Component, workload: Workload, program: Program, ob
     volume = _shared_volume(workload, mount)
     if volume is None or mount["readOnly"].flag() or mount["subPathExpr"] or not is_certain(mount):
         return None
+
     source = volume["persistentVolumeClaim"]["claimName"] or volume["nfs"]["path"]
     name = source.text()
     if not name or not is_certain(source):
         return None
     claim = objects.find("PersistentVolumeClaim", workload.namespace, name)
     modes = [] if claim is None else [mode.text() for mode in claim.spec["accessModes"].each()]
-    if "ReadWriteOncePod" in modes:
+    if "ReadWriteOncePod" in modes:  # no second pod can mount it
         return None
-    # OPS097 reports the replicas and deploys of one workload on a volume that only one node can mount.
-    is_exclusive = not {name, f"{workload.namespace}/{name}"}.isdisjoint(store.stated("scheduling.claims") or ())
+
+    # OPS097 reports the replicas and deploys of one workload on a volume that only one node can mount,
+    # so count such a workload as one server without overlap.
+    single_node_claims = store.stated("scheduling.claims") or ()
+    is_exclusive = name in single_node_claims or f"{workload.namespace}/{name}" in single_node_claims
     is_shareable = not is_exclusive and bool(modes or volume["nfs"])
     servers = _most_pods(store, workload)
     return DataDirectory(

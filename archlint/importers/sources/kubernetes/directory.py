@@ -79,7 +79,9 @@ class Directory:
 
     def add_host(self, host: str, target: Target) -> None:
         """Register a public host name. A name that leads to several components, by paths, resolves to none."""
-        self._hosts[host.lower()] = target if self._hosts.get(host.lower(), target) == target else None
+        name = host.lower()
+        is_ambiguous = name in self._hosts and self._hosts[name] != target
+        self._hosts[name] = None if is_ambiguous else target
 
     def is_public(self, host: str) -> bool:
         """Return whether the host is a public name of an Ingress or a route."""
@@ -123,15 +125,22 @@ class Directory:
             return None
         service_namespace = rest[0] if rest else namespace
         target = self._look_up(service_namespace, service, hops)
-        if target is None and rest and service_namespace not in self._namespaces and service_namespace not in _DOMAINS:
-            # No file names this namespace, so it may be where the objects without a known one are applied.
-            for candidate in self._possible_namespaces(service_namespace, namespace):
-                if target := self._look_up(candidate, service, hops):
-                    return target
-        return target
+        if target is not None or not rest:
+            return target
+        if service_namespace in self._namespaces or service_namespace in _DOMAINS:
+            return None
+        # No file names this namespace, so it may be where the objects without a known one are applied.
+        for candidate in self._possible_namespaces(service_namespace, namespace):
+            if target := self._look_up(candidate, service, hops):
+                return target
+        return None
 
     def _possible_namespaces(self, namespace: str, caller_namespace: str) -> list[str]:
-        """Return the namespaces that may be meant by one that no object names: the default and unknown ones."""
+        """Return where to look for a Service whose `namespace` appears in no object, in order.
+
+        That is the caller's namespace if `namespace` has a placeholder, then the default one, then all with
+        placeholders.
+        """
         caller_first = [caller_namespace] if UNKNOWN_TEXT in namespace else []
         return [*caller_first, DEFAULT, *sorted(other for other in self._namespaces if UNKNOWN_TEXT in other)]
 
@@ -174,22 +183,19 @@ def register_services(
     names_by_selection: dict[int, list[str]] = {}
     for service in objects.of("Service"):
         selector = selector_of_service(service.spec["selector"])
-        is_external = service.spec["type"].text() == "ExternalName" or not service.spec["type"].text()
-        external = service.spec["externalName"].text() if is_external else None
-        if external and service.spec["type"].text():
+        service_type = service.spec["type"].text()
+        external_host = (
+            service.spec["externalName"].text() if not service_type or service_type == "ExternalName" else None
+        )
+        if external_host and service_type == "ExternalName":
             selector = None  # Kubernetes ignores it
-        if pod := _single_pod(service, pods):
-            directory.add_pod(service.namespace, service.name, pod)  # it wins over the target of all pods
+        if single_pod := _single_pod(service, pods):
+            directory.add_pod(service.namespace, service.name, single_pod)  # it wins over the target of all pods
+
         if selector is not None:
             selected = pods.selected(service.namespace, selector)
             if id(selected) not in names_by_selection:
-                # Prefer workloads with ports, because a worker may have the same labels as its server.
-                listening = [workload for workload in selected if workload.main["ports"]]
-                servers = listening or selected
-                running = [workload for workload in servers if not is_scaled_to_zero(workload)]
-                names_by_selection[id(selected)] = sorted(
-                    {(workload.follows or workload).name for workload in running or servers}
-                )
+                names_by_selection[id(selected)] = _serving_components(selected)
             workload_names = names_by_selection[id(selected)]
             if service.name in workload_names:
                 directory.add(service.namespace, service.name, Target(service.name))
@@ -201,18 +207,28 @@ def register_services(
                 may_select_pods = _register_if_uncertain(service, directory, pods)
                 if not may_select_pods:
                     unselected.append(service)
-        elif pod is not None:
+        elif single_pod is not None:
             continue
-        elif service.spec["selector"].is_unknown and not external:
+        elif service.spec["selector"].is_unknown and not external_host:
             _register_if_uncertain(service, directory, pods)
-        elif external and _is_cluster_host(external):
-            directory.alias(service.namespace, service.name, external)
-        elif external or _has_endpoints(service, objects):
-            external_services.append(ExternalService(service, external or "", service.name))
+        elif external_host and _is_cluster_host(external_host):
+            directory.alias(service.namespace, service.name, external_host)
+        elif external_host or _has_endpoints(service, objects):
+            external_services.append(ExternalService(service, external_host or "", service.name))
+
     draft_external_services(external_services, directory, taken_names, draft)
     several = "pods from several workloads, so archlint uses only the first in alphabetical order"
     note_objects(draft, ambiguous, f"selects {several}", f"select {several}")
     return _resolve_selector_typos(unselected, directory, objects, pods)
+
+
+def _serving_components(selected: Sequence[Workload]) -> list[str]:
+    """Return the sorted component names of a Service's workloads, preferring those that listen and have replicas."""
+    # Prefer workloads with ports, because a worker may have the same labels as its server.
+    listening = [workload for workload in selected if workload.main["ports"]]
+    servers = listening or selected
+    running = [workload for workload in servers if not is_scaled_to_zero(workload)]
+    return sorted({(workload.follows or workload).name for workload in running or servers})
 
 
 def _single_pod(service: Object, pods: Labelled[Workload]) -> SinglePod | None:
@@ -227,7 +243,10 @@ def _single_pod(service: Object, pods: Labelled[Workload]) -> SinglePod | None:
 
 
 def _register_if_uncertain(service: Object, directory: Directory, pods: Labelled[Workload]) -> bool:
-    """Return whether unknown labels may make a Service select pods. Route it to such a workload if the names match."""
+    """Return whether a Service may select pods because its selector or their labels have placeholders.
+
+    If such a workload is named like the Service (`shop-deployment` for `shop-svc`), register it as the target.
+    """
     selector = service.spec["selector"]
     possible = [
         pod
@@ -256,29 +275,32 @@ def _resolve_selector_typos(
     """
     if not unselected:
         return unselected
+    served = _ids_of_selected_pods(objects, pods)
+    remaining = []
+    for unmatched in unselected:
+        namespace_pods = pods.selected(unmatched.namespace, Selector({}))
+        unserved = [pod for pod in namespace_pods if id(pod) not in served and pod.section in _SERVING_SECTIONS]
+        intended = _intended_workload(unmatched, unserved)
+        if intended is None:
+            remaining.append(unmatched)
+        else:
+            is_selected_at_runtime = _selects_a_role(unmatched, intended)
+            intended.at.state("scheduling.selected", is_selected_at_runtime, unmatched.spec["selector"].origin)
+            directory.add(unmatched.namespace, unmatched.name, Target(intended.name))
+    return remaining
+
+
+def _ids_of_selected_pods(objects: Objects, pods: Labelled[Workload]) -> set[int]:
+    """Return the `id()` of each workload that any Service selects."""
     selectors = [
         (service.namespace, selector_of_service(service.spec["selector"])) for service in objects.of("Service")
     ]
-    served = {
+    return {
         id(pod)
         for namespace, selector in selectors
         if selector is not None
         for pod in pods.selected(namespace, selector)
     }
-    remaining = []
-    for unmatched in unselected:
-        namespace_pods = pods.selected(unmatched.namespace, Selector({}))
-        intended = _intended_workload(
-            unmatched, [pod for pod in namespace_pods if id(pod) not in served and pod.section in _SERVING_SECTIONS]
-        )
-        if intended is None:
-            remaining.append(unmatched)
-        else:
-            intended.at.state(
-                "scheduling.selected", _selects_a_role(unmatched, intended), unmatched.spec["selector"].origin
-            )
-            directory.add(unmatched.namespace, unmatched.name, Target(intended.name))
-    return remaining
 
 
 def _selects_a_role(service: Object, workload: Workload) -> bool:
@@ -286,10 +308,13 @@ def _selects_a_role(service: Object, workload: Workload) -> bool:
     # Members of a cluster such as Patroni label themselves with their role while they run.
     selector = texts_of(service.spec["selector"])
     labels = workload.labels
-    is_member = workload.kind == "StatefulSet" or workload.is_store
-    return is_member and all(
-        labels[key] == value if key in labels else "role" in key for key, value in selector.items()
-    )
+    if workload.kind != "StatefulSet" and not workload.is_store:
+        return False
+    for key, value in selector.items():
+        is_missing_role = key not in labels and "role" in key
+        if labels.get(key) != value and not is_missing_role:
+            return False
+    return True
 
 
 def _intended_workload(service: Object, unserved: Sequence[Workload]) -> Workload | None:

@@ -86,6 +86,7 @@ def draft_objects(objects: Objects, draft: Draft, *, is_all_read: bool = True) -
         (workload.namespace, workload.labels, workload) for workload in workloads if workload.section != "jobs"
     )
     merge_workloads(workloads, objects, pods)
+
     resources = operators.resources_of(objects)
     versions = _group_versions(workloads)
     assign_names([*(group[0] for group in versions), *resources])
@@ -94,6 +95,7 @@ def draft_objects(objects: Objects, draft: Draft, *, is_all_read: bool = True) -
         for other in others:
             other.name = first.name
             other.component = first.component
+
     shows_all_pods = is_all_read and draft.is_whole and not any(map(may_start_pods, objects.kinds))
     strays = Strays(pods, objects, is_all_read=shows_all_pods)
     scaling = Scaling(objects, workloads, strays, draft)
@@ -101,6 +103,8 @@ def draft_objects(objects: Objects, draft: Draft, *, is_all_read: bool = True) -
     state_voters(workloads, objects)
     state_unordered_migrations(workloads)
     state_budgets(objects, workloads, pods, strays, draft)
+
+    # Host names must resolve before any edge is drafted.
     directory = Directory()
     operators.register_services(resources, directory)
     register_workloads(directory, workloads)
@@ -110,22 +114,10 @@ def draft_objects(objects: Objects, draft: Draft, *, is_all_read: bool = True) -
     operators.draft_components(resources, DraftContext(objects, directory, draft))
     register_public_hosts(objects, directory)
     state_unselected(unselected, objects, directory, draft, is_all_read=is_all_read)
-    operated = {workload.name for workload in workloads if workload.is_for_operators}
-    draft.tools.update(operated)
-    for workload in workloads:
-        state_calls(workload, directory, objects, operated, draft)
-    state_dumps(workloads, draft)
-    draft.production.hosts += (host for workload in workloads for host in hosts_of(workload, directory, objects))
+
+    _draft_calls(workloads, objects, directory, draft)
     for group in versions:
-        program = program_of(group[0], objects, directory)
-        draft.production.programs.append(program)
-        state_unreplicated(group, program, objects)
-        if group[0].is_store:
-            state_chart_replication(group[0])
-            for version in group:
-                version_program = program if version is group[0] else program_of(version, objects, directory)
-                if data := data_directory_of(group[0].at, version, version_program, objects):
-                    data_directories_of(draft.production).append(data)
+        _draft_program(group, objects, directory, draft)
     state_consumers(objects, workloads, directory, draft)
     state_entries(objects, workloads, directory, draft)
     state_retried_writes(objects, directory, draft)
@@ -133,6 +125,7 @@ def draft_objects(objects: Objects, draft: Draft, *, is_all_read: bool = True) -
     _draft_autoscaler_targets(scaling, draft)
     if not workloads and not resources:
         _draft_blocking_budgets(objects, draft)
+
     _note_selector_mismatches(workloads, draft)
     _note_unknown_strategies(workloads, draft)
     _state_system_name(workloads, draft)
@@ -141,10 +134,37 @@ def draft_objects(objects: Objects, draft: Draft, *, is_all_read: bool = True) -
     )
     note_duplicates(objects, draft)
     note_unknown_kinds(objects, draft)
+
+    # These components may have settings that the files don't show.
     draft.configured -= {
         workload.name for workload in workloads if workload.is_store and hides_settings(workload, objects)
     }
     draft.configured -= {resource.name for resource in resources if not is_certain(resource.spec)}
+
+
+def _draft_calls(workloads: Sequence[Workload], objects: Objects, directory: Directory, draft: Draft) -> None:
+    """Add the calls that the workloads' settings show, and record the operations tools, dump jobs and hosts."""
+    operations_tools = {workload.name for workload in workloads if workload.is_for_operators}
+    draft.tools.update(operations_tools)
+    for workload in workloads:
+        state_calls(workload, directory, objects, operations_tools, draft)
+    state_dumps(workloads, draft)
+    draft.production.hosts += (host for workload in workloads for host in hosts_of(workload, directory, objects))
+
+
+def _draft_program(group: Sequence[Workload], objects: Objects, directory: Directory, draft: Draft) -> None:
+    """Record the program of one component's workloads and, for a store, its replication and data directories."""
+    first = group[0]
+    program = program_of(first, objects, directory)
+    draft.production.programs.append(program)
+    state_unreplicated(group, program, objects)
+    if not first.is_store:
+        return
+    state_chart_replication(first)
+    for version in group:
+        version_program = program if version is first else program_of(version, objects, directory)
+        if data := data_directory_of(first.at, version, version_program, objects):
+            data_directories_of(draft.production).append(data)
 
 
 def _without_toolboxes(workloads: list[Workload], draft: Draft) -> list[Workload]:
@@ -176,7 +196,11 @@ def _state_components(
     objects: Objects,
     unread: Mapping[deployed.Workload, list[NoEffect]],
 ) -> None:
-    """Set the fields of each workload's component: scaling, technology, deploy, disk, settings, pod and owner."""
+    """Set the fields of each workload's component: scaling, technology, deploy, disk, settings, pod and owner.
+
+    Each group in `versions` is one component, represented by its first workload. `strays` finds selectors that match
+    nothing, and `unread` has the Helm values that a workload's chart ignores.
+    """
     defaults: dict[str, LimitRangeDefaults] = {}
     for group in versions:
         first = group[0]
@@ -214,11 +238,12 @@ def _ineffective_settings(
     """Yield the autoscaling and placement settings of a workload that have no effect, where that matters."""
     scaler = scaling.of(workload)
     bounds = scaling.bounds(workload)
-    # `requests: none` already says that an autoscaler has no request to work with.
+    # A utilisation target needs a resource request. `requests: none` already reports that all are missing.
     if scaler is not None and scaler.least != scaler.most and workload.at.stated("scheduling.requests") != "none":
-        yield from unrequested(
-            workload, (share for share in scaler.shares if defaults.get("requests", share[0]) is None)
+        targets_without_default = (
+            (resource, container) for resource, container in scaler.shares if defaults.get("requests", resource) is None
         )
+        yield from unrequested(workload, targets_without_default)
     # Placement rules only matter if there can be several pods.
     if bounds is not None and bounds.most not in (0, 1):
         yield from strays.placement(workload)
@@ -242,6 +267,13 @@ def _state_job(workload: Workload) -> None:
         component.state("restart", "on-failure", restarts.origin)
     if workload.kind != "CronJob" or spec["suspend"].flag():
         return
+    _state_schedule(workload, has_deadline=bool(deadline))
+
+
+def _state_schedule(workload: Workload, *, has_deadline: bool) -> None:
+    """Set a CronJob's schedule and overlap, and `timeout: none` if a hung run would block all later ones."""
+    spec = workload.item.spec
+    component = workload.at
     schedule = spec["schedule"]
     policy = spec["concurrencyPolicy"]
     text = schedule.text()
@@ -249,7 +281,7 @@ def _state_job(workload: Workload) -> None:
     component.state("at", text, schedule.origin)
     origin = policy.origin if policy else workload.origin.without("concurrencyPolicy")
     component.state("overlap", policy.text() in (None, "Allow") if is_certain(policy) else None, origin)
-    if policy.text() == "Forbid" and not deadline and not _may_end_itself(workload):
+    if policy.text() == "Forbid" and not has_deadline and not _may_end_itself(workload):
         component.state("timeout", "none", policy.origin.noted("no activeDeadlineSeconds"))
 
 
@@ -288,24 +320,19 @@ def _state_disk(workload: Workload, objects: Objects) -> None:
     """Set the size of a store's largest volume, and `disk.persistent: false` if no volume holds its data."""
     if not workload.is_store:
         return
-    claims = [claim["spec"] for claim in workload.item.spec["volumeClaimTemplates"].each()]
-    for volume in workload.pod["volumes"].each():
-        name = volume["persistentVolumeClaim"]["claimName"].text()
-        claim_object = objects.find("PersistentVolumeClaim", workload.namespace, name) if name else None
-        if claim_object is not None:
-            claims.append(claim_object.spec)
-        claims.append(volume["ephemeral"]["volumeClaimTemplate"]["spec"])
-    is_known = is_whole(workload.item.spec["volumeClaimTemplates"]) and is_whole(workload.pod["volumes"])
+    claims = _claim_specs(workload, objects)
+    are_all_volumes_known = is_whole(workload.item.spec["volumeClaimTemplates"]) and is_whole(workload.pod["volumes"])
     if (
         workload.section == "datastores"
-        and is_known
+        and are_all_volumes_known
         and not any(claims)
         and workload.at.stated("disk.persistent") is None
     ):
         _state_lost_data(workload)
-    elif is_known and (folder := _unmounted_data_folder(workload)):
+    elif are_all_volumes_known and (folder := _unmounted_data_folder(workload)):
         origin = workload.main["volumeMounts"].origin.noted(f"no volume holds {folder}")
         workload.at.state("disk.persistent", False, origin)
+
     sizes = []
     for claim in claims:
         part = _requested_storage(claim)
@@ -314,6 +341,18 @@ def _state_disk(workload: Workload, objects: Objects) -> None:
     if sizes:
         byte_count, part = max(sizes, key=lambda pair: pair[0])
         workload.at.state("disk.size", size(int(byte_count)), part.origin)
+
+
+def _claim_specs(workload: Workload, objects: Objects) -> list[Part]:
+    """Return the specs of a workload's claim templates, named claims and ephemeral claims. Some may be absent parts."""
+    claims = [claim["spec"] for claim in workload.item.spec["volumeClaimTemplates"].each()]
+    for volume in workload.pod["volumes"].each():
+        name = volume["persistentVolumeClaim"]["claimName"].text()
+        claim_object = objects.find("PersistentVolumeClaim", workload.namespace, name) if name else None
+        if claim_object is not None:
+            claims.append(claim_object.spec)
+        claims.append(volume["ephemeral"]["volumeClaimTemplate"]["spec"])
+    return claims
 
 
 def _state_lost_data(workload: Workload) -> None:
@@ -370,8 +409,8 @@ def _draft_autoscaler_targets(scaling: Scaling, draft: Draft) -> None:
         component = draft.component("services", name, scaler.origin.noted(f"it scales the {kind} {name}"))
         if component.stated(INSTANCES) is None:
             most = scaler.most if scaler.most is not None else scaler.least
-            component.state(f"{INSTANCES}.min", scaler.least, scaler.at_least)
-            component.state(f"{INSTANCES}.max", most, scaler.at_most)
+            component.state(f"{INSTANCES}.min", scaler.least, origin=scaler.at_least)
+            component.state(f"{INSTANCES}.max", most, origin=scaler.at_most)
             state_autoscaling(component, scaler)
 
 

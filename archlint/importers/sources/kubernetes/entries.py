@@ -57,7 +57,7 @@ def state_entries(objects: Objects, workloads: Sequence[Workload], directory: Di
     """
     unresolved: dict[Object, None] = {}
     clients: Component | None = None
-    direct_targets: set[str] = set()
+    reached_by_pod_ip: set[str] = set()
     logins: dict[str, list[Origin | None]] = {}
     controllers = [candidate for candidate in workloads if any(name in candidate.image for name in _CONTROLLERS)]
     hosts = main_hosts(objects)
@@ -73,35 +73,27 @@ def state_entries(objects: Objects, workloads: Sequence[Workload], directory: Di
                 continue
             if item.kind != "Service":  # clients that get an address for each pod may choose among them
                 target = reached_target(target, draft)
+
             if clients is None:
                 clients = draft.component("clients", _clients_name(draft), entry.origin)
                 clients.state("description", "whatever calls from outside the cluster", entry.origin)
             call = clients.call(target.name, entry.origin)
+
             if any(item.annotation(name).text() == "ip" for name in _TARGET_TYPES):
-                direct_targets.add(target.name)
+                reached_by_pod_ip.add(target.name)
             login = _login_annotation(item)
             logins.setdefault(target.name, []).append(login)
             exposure = Exposure.INTERNAL if login else exposures[entry.replaces or entry.service]
             draft.exposures[target.name] = max(exposure, draft.exposures.get(target.name, exposure))
-            if entry.rule is not None:
-                _state_rule(call, entry.rule)
-            if entry.route is not None:
-                state_middlewares(item, entry.route, objects, call)
-            if item.kind == "Ingress" and (service := objects.find("Service", entry.namespace, entry.service)):
-                state_backend_timeout(service, objects, call)
+
+            _state_timeouts_and_retries(call, item, entry, objects)
             if call.stated("through") is None:
-                network = _separate_alb(item, objects, draft) or _network_before(item, entry, draft)
-                if network is not None:
-                    call.state("through", [network.name], (entry.through or entry).origin)
-                    state_annotations(item, network, call)
-                    controller = _controller(item, entry, controllers) if draft.is_whole else None
-                    if controller is not None:
-                        network.depend(controller.name, controller.origin.noted("its controller"))
-                        draft.controllers.add(controller.name)
+                _route_through_network(call, item, entry, controllers, objects, draft)
             for gateway in filter(None, map(draft.find, call.stated("through") or ())):
                 state_resent_writes(item, objects, gateway, call)
+
     for workload in workloads:
-        if workload.name in direct_targets and workload.follows is None:
+        if workload.name in reached_by_pod_ip and workload.follows is None:
             state_no_stop_delay(workload)
     for workload in workloads:
         if workload.name in logins and workload.section == "services":
@@ -112,6 +104,30 @@ def state_entries(objects: Objects, workloads: Sequence[Workload], directory: Di
         "routes to a Service that isn't defined in these files",
         "route to Services that aren't defined in these files",
     )
+
+
+def _state_timeouts_and_retries(call: Statement, item: Object, entry: Entry, objects: Objects) -> None:
+    """Apply an entry's Gateway API rule, Traefik middlewares or GKE BackendConfig to the clients' call."""
+    if entry.rule is not None:
+        _state_rule(call, entry.rule)
+    if entry.route is not None:
+        state_middlewares(item, entry.route, objects, call)
+    if item.kind == "Ingress" and (service := objects.find("Service", entry.namespace, entry.service)):
+        state_backend_timeout(service, objects, call)
+
+
+def _route_through_network(
+    call: Statement, item: Object, entry: Entry, controllers: Sequence[Workload], objects: Objects, draft: Draft
+) -> None:
+    """Route a client call through the entry's gateway or balancer, which depends on its ingress controller."""
+    network = _separate_alb(item, objects, draft) or _network_before(item, entry, draft)
+    if network is not None:
+        call.state("through", [network.name], (entry.through or entry).origin)
+        state_annotations(item, network, call)
+        controller = _controller(item, entry, controllers) if draft.is_whole else None
+        if controller is not None:
+            network.depend(controller.name, controller.origin.noted("its controller"))
+            draft.controllers.add(controller.name)
 
 
 def _login_annotation(item: Object) -> Origin | None:
@@ -126,8 +142,11 @@ def _state_staff_only(workload: Workload, logins: Sequence[Origin | None]) -> No
     It is only set without a readiness probe, where a check depends on it. `logins` has the origin of each entry's
     login, or None.
     """
-    origin = workload.origin.noted("an operations tool") if workload.is_for_operators else logins[0]
-    if origin is not None and (workload.is_for_operators or all(logins)) and _listens_without_readiness(workload):
+    if workload.is_for_operators:
+        origin: Origin | None = workload.origin.noted("an operations tool")
+    else:
+        origin = logins[0] if all(logins) else None
+    if origin is not None and _listens_without_readiness(workload):
         workload.at.state("staff_only", True, origin)
 
 
@@ -172,11 +191,13 @@ def state_served(objects: Objects, workloads: Sequence[Workload], pods: Labelled
         if selector is not None and takes_requests(service):
             selected = pods.selected(service.namespace, selector)
             served.update(pod.name for pod in selected)
-            if len(selected) == 1 and selected[0].name not in background:  # several versions deploy in turn
+            # Skip a Service with several workloads: they deploy in turn, so one keeps serving.
+            if len(selected) == 1 and selected[0].name not in background:
                 _state_selected(service, selected[0])
-    _state_unreachable(
-        [workload for workload in workloads if workload.section == "services" and workload.name not in called], objects
-    )
+
+    uncalled = [workload for workload in workloads if workload.section == "services" and workload.name not in called]
+    _state_unreachable(uncalled, objects)
+
     draft.served |= served
     if served:
         draft.workers.update(background)
@@ -208,7 +229,7 @@ def _state_unreachable(workloads: Sequence[Workload], objects: Objects) -> None:
 
 def _state_selected(service: Object, workload: Workload) -> None:
     """Record that a Service selects the workload, but only where a check depends on it."""
-    # It matters where all pods may stop at once, or where a deploy waits for no pod to be ready.
+    # It matters if all pods may stop at once, if several pods have no readiness probe, or on spot nodes.
     matters = workload.stops_at_once or (
         _listens_without_readiness(workload) and workload.at.stated(INSTANCES) not in (None, 0, 1)
     )
@@ -311,6 +332,7 @@ def all_entries(objects: Objects) -> Iterator[tuple[Object, Iterator[Entry]]]:
 
 
 def _entries_of_ingress(ingress: Object) -> Iterator[Entry]:
+    """Yield the Services of an Ingress, each with its (host, path). Both are empty for the default backend."""
     backends = [(("", ""), ingress.spec[key]) for key in ("defaultBackend", "backend")]
     controller = ingress.spec["ingressClassName"]
     controller = controller if controller else ingress.annotation("kubernetes.io/ingress.class")
@@ -336,17 +358,13 @@ def _entries_of_gateway_route(route: Object) -> Iterator[Entry]:
         return  # a route between services
     for rule in route.spec["rules"].each():
         for reference in rule["backendRefs"].each():
-            if (
-                reference["name"].text()
-                and reference["kind"].text() in (None, "Service")
-                and reference["weight"].integer() != 0
-            ):
-                name = reference["name"]
-                namespace = reference["namespace"].text() or route.namespace
-                gateway = next(
-                    (parent["name"] for parent in parents if parent["kind"].text() in (None, "Gateway")), None
-                )
-                yield Entry(name.text() or "", namespace, name.origin, rule, gateway)
+            name = reference["name"]
+            is_service = reference["kind"].text() in (None, "Service")
+            if not name.text() or not is_service or reference["weight"].integer() == 0:
+                continue
+            namespace = reference["namespace"].text() or route.namespace
+            gateways = (parent["name"] for parent in parents if parent["kind"].text() in (None, "Gateway"))
+            yield Entry(name.text() or "", namespace, name.origin, rule, through=next(gateways, None))
 
 
 def _entries_of_ingress_route(item: Object) -> Iterator[Entry]:
@@ -376,16 +394,19 @@ def _state_rule(call: Statement, rule: Part) -> None:
         call.state("timeout", duration(total_timeout), timeouts["request"].origin)
     elif total_timeout == 0 and not attempt_timeout and is_certain(timeouts):  # a zero duration disables the timeout
         call.state("timeout", "none", timeouts["request"].origin)
+
     # `attempts` of the Gateway API counts only the retries.
     attempts = retry["attempts"].integer()
     if attempts is not None and attempts >= 0:
         call.state("retries.attempts", attempts + 1, retry["attempts"].origin.noted("including the first attempt"))
+
     if attempt_timeout and (total_timeout or attempts):
         call.state("retries.per_try_timeout", duration(attempt_timeout), timeouts["backendRequest"].origin)
     elif not (is_certain(timeouts) and is_certain(retry)):
-        return
+        return  # the cases below rely on a setting being absent
     elif total_timeout and attempts:
         origin = timeouts["request"].origin.noted("covers all attempts")
         call.state("retries.per_try_timeout", duration(total_timeout), origin)
     elif attempt_timeout:
+        # Without retries or a total timeout, the only attempt's timeout is that of the call.
         call.state("timeout", duration(attempt_timeout), timeouts["backendRequest"].origin)

@@ -75,10 +75,13 @@ def _is_ignored_kind(kind: str) -> bool:
 def may_start_pods(kind: str) -> bool:
     """Return whether an operator may run pods for an object of this kind, with labels that no file shows."""
     plain, _, group = kind.partition(".")
-    known = (*SERVING, SCALED_OBJECT, *INGRESS_ROUTES, OPENSHIFT_ROUTE, BACKEND_CONFIG, *MIDDLEWARES)
-    if not group or plain in ROUTES or kind in known:
+    is_built_in = not group
+    understood_kinds = (*SERVING, SCALED_OBJECT, *INGRESS_ROUTES, OPENSHIFT_ROUTE, BACKEND_CONFIG, *MIDDLEWARES)
+    if is_built_in or plain in ROUTES or kind in understood_kinds:
         return False
-    return plain in _MONITORS or not (_is_ignored_kind(kind) or group.endswith(_ROUTING_GROUPS))
+    if plain in _MONITORS:  # Prometheus and the like get no component, but do run pods
+        return True
+    return not _is_ignored_kind(kind) and not group.endswith(_ROUTING_GROUPS)
 
 
 def unread_custom_resources(objects: Objects) -> list[Object]:

@@ -28,15 +28,18 @@ def state_lifecycle(workload: Workload) -> None:
         if (name := variable["name"].text()) and (text := variable["value"].text())
     }
     startup.state_startup(component, _arguments(main["command"], main["args"]), variables)
+
     if workload.section != "jobs" or component.stated("at"):  # a job without a schedule may have run long ago
         for container in (main, *workload.containers, *workload.pod["initContainers"].each()):
             startup.state_withdrawn_image(component, container["image"].text(), container["image"].origin)
     if workload.section == "jobs":
         return
+
     if workload.section == "services":
         for init in workload.pod["initContainers"].each():
             if component.stated("deploy.migrations") is None:
                 startup.state_migrations(component, startup.commands_of(_arguments(init["command"], init["args"])))
+
     policy = main["imagePullPolicy"]
     if is_certain(policy) and policy.text() != "Never":
         pulls = policy.text() == "Always"
@@ -52,15 +55,17 @@ def state_unordered_migrations(workloads: Sequence[Workload]) -> None:
     """
     for job in (workload for workload in workloads if workload.kind == "Job" and workload.image):
         commands = startup.commands_of(_arguments(job.main["command"], job.main["args"]))
-        command = next(filter(startup.migrates, commands), None)
-        users = [workload for workload in workloads if workload.image == job.image and workload.kind == "Deployment"]
-        users = [
+        migration = next(filter(startup.migrates, commands), None)
+        deployments = [
+            workload for workload in workloads if workload.image == job.image and workload.kind == "Deployment"
+        ]
+        deployments = [
             workload
-            for workload in users
+            for workload in deployments
             if workload.section == "services" and _applied_with(workload) == _applied_with(job)
         ]
-        if command and users and not any(map(_may_be_ordered, (job, *users))):
-            users[0].at.state("deploy.migrations", "once-unordered", command.origin, default=True)
+        if migration and deployments and not any(map(_may_be_ordered, (job, *deployments))):
+            deployments[0].at.state("deploy.migrations", "once-unordered", migration.origin, default=True)
 
 
 def _applied_with(workload: Workload) -> str:
@@ -91,13 +96,16 @@ def _state_stop_delay(workload: Workload) -> None:
     variables = {
         variable["name"].text() or "": variable["value"].text() or "" for variable in workload.main["env"].each()
     }
-    words = ((startup.fill_sizes(text, variables), origin) for text, origin in _arguments(hook.at("exec", "command")))
-    seconds = hook.at("sleep", "seconds").number() or startup.leading_sleep(words)
+    hook_words = (
+        (startup.fill_sizes(text, variables), origin) for text, origin in _arguments(hook.at("exec", "command"))
+    )
+    sleep_seconds = hook.at("sleep", "seconds").number() or startup.leading_sleep(hook_words)
+
     if workload.section == "services":
         for container in workload.pod["containers"].each():
-            _state_proxy_stops_first(workload, container, is_awaited=seconds > 0)
-    if 0 < seconds < startup.LONGEST_WAIT:
-        workload.at.state("deploy.stop_delay", duration(seconds), hook.origin)
+            _state_proxy_stops_first(workload, container, is_awaited=sleep_seconds > 0)
+    if 0 < sleep_seconds < startup.LONGEST_WAIT:
+        workload.at.state("deploy.stop_delay", duration(sleep_seconds), hook.origin)
     if not workload.pod["terminationGracePeriodSeconds"]:
         startup.state_default_grace(workload.at, GRACE, "Kubernetes")
 
@@ -105,8 +113,8 @@ def _state_stop_delay(workload: Workload) -> None:
 def _state_proxy_stops_first(workload: Workload, container: Part, *, is_awaited: bool) -> None:
     """Set `deploy.proxy_stops_first` if this container is an nginx that stops before the main container.
 
-    `is_awaited` means that the main container waits for requests to end, and they pass this one. nginx does not wait
-    for them.
+    Either its preStop hook stops nginx at once, or it has no hook while the main container sleeps to drain requests
+    (`is_awaited`).
     """
     hook = container.at("lifecycle", "preStop")
     if hook:

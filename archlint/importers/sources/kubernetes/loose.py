@@ -10,20 +10,21 @@ from archlint.production.parts import UNKNOWN, Part
 
 
 def mark_possible_targets_unknown(documents: Iterable[Part], objects: Objects) -> None:
-    """Mark as uncertain each workload that an autoscaler or budget with placeholders may apply to.
+    """Mark as uncertain each workload that an autoscaler or disruption budget with placeholders may apply to.
 
-    Its replicas become unknown for an autoscaler, and it may have a budget.
+    Its spec becomes open, which means that it may have more settings than the file shows. An autoscaler, which has a
+    scale target, also makes its replicas unknown.
     """
     for document in filter(_is_uncertain_scaler_or_budget, documents):
-        target = document["spec"]["scaleTargetRef"]
-        selector = document["spec"]["selector"]["matchLabels"]
+        scale_target = document["spec"]["scaleTargetRef"]
+        budget_selector = document["spec"]["selector"]["matchLabels"]
         for item in (item for item in objects if item.spec["template"].is_mapping):
             if _is_resolved_normally(document, item.part):
                 continue
-            if target and (not is_certain(target["name"]) or target["name"].text() == item.name):
+            if scale_target and (not is_certain(scale_target["name"]) or scale_target["name"].text() == item.name):
                 item.spec.value.put("replicas", item.spec["replicas"].with_value(UNKNOWN))
                 item.spec.value.is_open = True
-            elif not target and may_select(selector, item.spec["template"]["metadata"]["labels"]):
+            elif not scale_target and may_select(budget_selector, item.spec["template"]["metadata"]["labels"]):
                 item.spec.value.is_open = True
 
 

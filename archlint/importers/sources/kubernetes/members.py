@@ -60,7 +60,10 @@ def state_standalone(versions: Sequence[Workload], objects: Objects) -> None:
 def state_unreplicated(versions: Sequence[Workload], program: Program, objects: Objects) -> None:
     """Record that a datastore's pods don't replicate, unless another container or workload may set up replication."""
     first, *others = versions
-    if others or not first.is_store or first.is_partial or not first.shows_all_containers:
+    if others or not first.is_store:
+        return
+    # Anything that the files don't show may set up replication.
+    if first.is_partial or not first.shows_all_containers:
         return
     if not is_whole(first.pod["initContainers"]) or program.volumes is None:
         return
@@ -89,13 +92,16 @@ def state_chart_replication(workload: Workload) -> None:
     values = workload.item.part[KNOWN_CHART]["values"]
     data_nodes = values["replicaCount"].integer()
     pods = workload.at.leaf(INSTANCES)
+    # An arbiter is one extra pod that votes but holds no data.
     if values["arbiter.enabled"].flag() and data_nodes and pods is not None and pods.value == data_nodes + 1:
         origin = pods.origin.noted("one pod is an arbiter")
         workload.at.state("replication", {"factor": data_nodes, "voters": pods.value}, origin)
+
     replicas = values["cluster.replicas"].integer()
     if replicas is not None and pods is not None and pods.value == values["cluster.nodes"].integer():
         workload.at.state("mode", "cluster", pods.origin)
-        workload.at.state("shards", pods.value // (max(0, replicas) + 1) or None, pods.origin)
+        pods_per_shard = 1 + max(0, replicas)
+        workload.at.state("shards", pods.value // pods_per_shard or None, pods.origin)
 
 
 def state_voters(workloads: Sequence[Workload], objects: Objects) -> None:
@@ -105,15 +111,15 @@ def state_voters(workloads: Sequence[Workload], objects: Objects) -> None:
         for workload in workloads
         if workload.runs and workload.runs.technology.slug in _SEARCH and workload.follows is None
     ]
-    followers = [workload for workload in search_nodes if not _is_master_eligible(workload, objects)]
-    for follower in followers:
-        masters = [
+    data_only = [workload for workload in search_nodes if not _is_master_eligible(workload, objects)]
+    for data_nodes in data_only:
+        master_workloads = [
             workload
             for workload in search_nodes
-            if workload.namespace == follower.namespace and workload not in followers
+            if workload.namespace == data_nodes.namespace and workload not in data_only
         ]
-        if len(masters) == 1 and isinstance(voters := masters[0].at.stated(INSTANCES), int):
-            follower.at.state("replication.voters", voters or None, masters[0].origin.noted("its masters"))
+        if len(master_workloads) == 1 and isinstance(voters := master_workloads[0].at.stated(INSTANCES), int):
+            data_nodes.at.state("replication.voters", voters or None, master_workloads[0].origin.noted("its masters"))
 
 
 def may_lead(roles: str) -> bool:

@@ -24,9 +24,8 @@ def merge_workloads(workloads: Sequence[Workload], objects: Objects, pods: Label
     clusters: dict[tuple[str, str, str], list[Workload]] = {}
     for workload in workloads:
         if workload.follows is None and workload.is_store and workload.runs is not None:
-            name = next(
-                (name for variable in workload.main["env"].each() if (name := _cluster_name_in(variable))), None
-            )
+            cluster_names = map(_cluster_name_in, workload.main["env"].each())
+            name = next((name for name in cluster_names if name), None)
             if name is not None and not single_node_setting(workload, objects):
                 key = workload.namespace, workload.runs.technology.slug, name
                 clusters.setdefault(key, []).append(workload)
@@ -60,13 +59,14 @@ def _merge_versions(objects: Objects, pods: Labelled[Workload]) -> None:
         if id(matching) in seen:  # an earlier Service selects the same pods, and gives them its name
             continue
         seen.add(id(matching))
-        selected = [workload for workload in matching if workload.follows is None]
+        selected = [workload for workload in matching if workload.follows is None]  # not merged yet
         versions = [workload for workload in selected if workload.section == "services"]
         if len(versions) > 1 and len(versions) == len(selected) and _are_versions(versions):
             _merge_as_one_component(versions, service.name)
         elif len(selected) > 1 and _are_members_of_one_store(selected, objects):
             _merge_as_one_component(selected, service.name)
         elif len(selected) == 1 and _is_version(selected[0], service.name):
+            # A single version, such as `details-v1`, is named after its Service too.
             selected[0].service = service.name
 
 

@@ -22,10 +22,16 @@ _REQUIRED, _PREFERRED = (f"{word}DuringSchedulingIgnoredDuringExecution" for wor
 def state_claims(workload: Workload, objects: Objects) -> None:
     """Set the volume claims of a workload that only one node can mount, and whether its pods share a node."""
     claims = list(_exclusive_claims(workload, objects))
-    if workload.section == "services" and workload.stops_at_once:  # the reason to stop the old pod first
+    if workload.section == "services" and workload.stops_at_once:
+        # A volume that only one node can mount justifies stopping the old pod before the new one starts.
         reasons = [*(claim.spec["accessModes"][0].origin for claim in claims), *_claims_elsewhere(workload, objects)]
-        for reason in reasons[:1]:
-            workload.at.state("scheduling.exclusive_volume", True, reason)
+        if reasons:
+            workload.at.state("scheduling.exclusive_volume", True, reasons[0])
+    _state_node_bound_claims(workload, claims, objects)
+
+
+def _state_node_bound_claims(workload: Workload, claims: list[Object], objects: Objects) -> None:
+    """Set the single-node claims that aren't on network storage, and whether the pods are pinned to one node."""
     storage = {claim.name: _storage_of(claim, objects) for claim in claims}
     claims = [claim for claim in claims if not _NETWORK_STORAGE.search(storage[claim.name])]
     pod = workload.pod
@@ -126,12 +132,13 @@ def state_spot(workload: Workload) -> None:
 
 def _asks_for_spot(term: Part) -> bool:
     """Return whether a node selector term has an `In` rule whose values all mean spot nodes."""
-    return any(
-        rule["operator"].text() == "In"
-        and all(_is_spot(rule["key"].text() or "", value) for value in rule["values"].each())
-        for rule in term["matchExpressions"].each()
-        if rule["values"][0]
-    )
+    for rule in term["matchExpressions"].each():
+        has_values = bool(rule["values"][0])
+        if has_values and rule["operator"].text() == "In":
+            label = rule["key"].text() or ""
+            if all(_is_spot(label, value) for value in rule["values"].each()):
+                return True
+    return False
 
 
 def _is_spot(label: str, value: Part) -> bool:

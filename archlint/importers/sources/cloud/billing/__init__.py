@@ -22,6 +22,15 @@ _PROVIDERS = {"aws": "aws", "google": "gcp", "azurerm": "azure"}
 
 def state_billing(cloud: Cloud, draft: Draft) -> None:
     """Set the billing region and the billed items of all cloud resources in the draft."""
+    _state_billing_regions(cloud, draft)
+    for resource in cloud:
+        if resource.component is not None:
+            _bill_component(resource, Bill(resource, cloud, resource.component))
+        elif resource.type not in KINDS and resource.count:
+            _bill_other_resource(resource, Bill(resource, cloud, draft.top, "system."))
+
+
+def _state_billing_regions(cloud: Cloud, draft: Draft) -> None:
     placed = [
         (region, resource) for resource in cloud if resource.component and (region := _region_of_resource(resource))
     ]
@@ -33,16 +42,15 @@ def state_billing(cloud: Cloud, draft: Draft) -> None:
             resource.component.state("billing.region", region, resource.origin)
         elif draft.top.stated("system.billing.region") is None:
             draft.top.state("system.billing.region", region, resource.origin)
-    for resource in cloud:
-        if resource.component is not None:
-            _bill_component(resource, Bill(resource, cloud, resource.component))
-        elif resource.type not in KINDS and resource.count:
-            _bill_other_resource(resource, Bill(resource, cloud, draft.top, "system."))
 
 
 def _region_of_resource(resource: Resource) -> str | None:
     places = (resource.get(name).text() for name in ("region", "location", "zone", "availability_zone"))
-    return next(filter(None, (region_named(place) for place in (*places, resource.region) if place)), None)
+    for place in (*places, resource.region):
+        region = region_named(place) if place else None
+        if region:
+            return region
+    return None
 
 
 def _bill_component(resource: Resource, bill: Bill) -> None:
@@ -51,6 +59,7 @@ def _bill_component(resource: Resource, bill: Bill) -> None:
         _COMPONENT_READERS[resource.type](resource, bill)
     if bill.stated("kind") == "nat":
         bill.state("billing.provider", _PROVIDERS[resource.type.partition("_")[0]])
+    # The source doesn't show the instance count, so there may be more than the drafted ones.
     if not resource.is_counted and bill.stated("instances") is not None:
         bill.add("an unknown number more of it", 1)
 

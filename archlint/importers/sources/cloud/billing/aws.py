@@ -56,14 +56,7 @@ def _items_per_machine(*bodies: Value, root: float | None = ROOT_GB) -> Iterator
 
     `root` is the default size of the root volume in GB. An instance's volumes override those of its template.
     """
-    devices: dict[str, Value] = {}
-    for body in reversed(bodies):
-        if body.at("root_block_device"):
-            devices["root"] = body.at("root_block_device")
-        for index, mapping in enumerate(body.get("ebs_block_device", "block_device_mappings").blocks()):
-            name = mapping.get("device_name").text() or str(index)
-            if not mapping.get("virtual_name").text() and not mapping.get("no_device").text():
-                devices["root" if name in _ROOT_DEVICES else name] = mapping.at("ebs") or mapping
+    devices = _ebs_devices(bodies)
     if "root" not in devices:
         yield "gp2", root
     for device in devices.values():
@@ -76,6 +69,20 @@ def _items_per_machine(*bodies: Value, root: float | None = ROOT_GB) -> Iterator
         yield "aws_eip", 1
 
 
+def _ebs_devices(bodies: tuple[Value, ...]) -> dict[str, Value]:
+    """Return the EBS volumes of a machine by device name, with "root" for the root volume. Earlier bodies win."""
+    devices: dict[str, Value] = {}
+    for body in reversed(bodies):
+        if body.at("root_block_device"):
+            devices["root"] = body.at("root_block_device")
+        for index, mapping in enumerate(body.get("ebs_block_device", "block_device_mappings").blocks()):
+            name = mapping.get("device_name").text() or str(index)
+            # `virtual_name` is an instance store, and `no_device` suppresses a device.
+            if not mapping.get("virtual_name").text() and not mapping.get("no_device").text():
+                devices["root" if name in _ROOT_DEVICES else name] = mapping.at("ebs") or mapping
+    return devices
+
+
 def _launch_template_bodies(reference: Value, cloud: Cloud) -> list[Value]:
     """Return the body of the first launch template or configuration that a value refers to, or an empty list."""
     return [
@@ -85,50 +92,39 @@ def _launch_template_bodies(reference: Value, cloud: Cloud) -> list[Value]:
 
 def _bill_machines(bodies: list[Value], bill: Bill) -> None:
     """Set the type, image and extras of an EC2 machine, from its own body and those of its templates."""
-    bill.set("instance_type", next(filter(None, (body.get("instance_type").text() for body in bodies)), None))
+    bill.set_setting("instance_type", next(filter(None, (body.get("instance_type").text() for body in bodies)), None))
     for body in bodies:
         is_spot = body.at("instance_market_options").get("market_type").text() or body.get("spot_price").text()
-        bill.set("capacity_type", "spot" if is_spot else None)
-        bill.setting("tenancy", body.get("tenancy") or body.at("placement").get("tenancy"), "default")
-        bill.setting("cpu_credits", body.at("credit_specification").get("cpu_credits"))
+        bill.set_setting("capacity_type", "spot" if is_spot else None)
+        bill.copy_setting("tenancy", body.get("tenancy") or body.at("placement").get("tenancy"), "default")
+        bill.copy_setting("cpu_credits", body.at("credit_specification").get("cpu_credits"))
         is_windows = body.get("get_password_data").flag() or "<powershell>" in (body.get("user_data").template() or "")
-        bill.set("os_type", "windows" if is_windows else None)
+        bill.set_setting("os_type", "windows" if is_windows else None)
     state_image([body.get("ami", "image_id") for body in bodies], bill)
-    bill.each(_items_per_machine(*bodies))
+    bill.add_per_instance(_items_per_machine(*bodies))
 
 
 def _bill_ec2_instance(resource: Resource, bill: Bill) -> None:
     _bill_machines([resource.body, *_launch_template_bodies(resource.get("launch_template"), bill.cloud)], bill)
-    bill.set("capacity_type", "spot" if resource.type == "aws_spot_instance_request" else None)
+    bill.set_setting("capacity_type", "spot" if resource.type == "aws_spot_instance_request" else None)
 
 
 def _bill_autoscaling_group(resource: Resource, bill: Bill) -> None:
-    mixed = resource.at("mixed_instances_policy")
+    """Bill an Auto Scaling group by its first type override and its launch template. Any spot share makes it spot."""
+    mixed_policy = resource.at("mixed_instances_policy")
     template = resource.get("launch_template") or resource.get("launch_configuration", "launch_configuration_name")
-    overrides = list(mixed.at("launch_template").get("override", "overrides").blocks())[:1]
-    if bodies := [*overrides, *_launch_template_bodies(mixed or template, bill.cloud)]:
+    first_override = list(mixed_policy.at("launch_template").get("override", "overrides").blocks())[:1]
+    if bodies := [*first_override, *_launch_template_bodies(mixed_policy or template, bill.cloud)]:
         _bill_machines(bodies, bill)
-    share = mixed.at("instances_distribution").get("on_demand_percentage_above_base_capacity")
-    bill.set("capacity_type", None if number(share, 100) == 100 else "spot")
+    on_demand_percent = mixed_policy.at("instances_distribution").get("on_demand_percentage_above_base_capacity")
+    bill.set_setting("capacity_type", None if number(on_demand_percent, 100) == 100 else "spot")
 
 
 def _pool_of_node_group(group: Resource, cloud: Cloud) -> MachinePool:
     """Return the machine type, sizes and disks of an EKS node group."""
     launch_templates = _launch_template_bodies(group.get("launch_template"), cloud)
     scaling = group.at("scaling_config")
-    instance_types = [
-        group.get("instance_types").block(),
-        *(template.get("instance_type") for template in launch_templates),
-    ]
-    is_type_unknown = group.get("instance_types").is_hidden or (group.get("launch_template") and not launch_templates)
-    machine = next(
-        filter(None, (text(instance_type, "") for instance_type in instance_types)),
-        "unknown" if is_type_unknown else "t3.medium",
-    )
-    if (group.get("ami_type").text() or "").startswith("WINDOWS"):
-        machine += " windows"
-    if group.get("capacity_type").text() == "SPOT":
-        machine += " spot"
+    machine = _machine_of_node_group(group, launch_templates)
     # A group keeps its desired size until something in the cluster scales it.
     min_nodes = scaling.get("desired_size").number()
     if min_nodes is None:
@@ -140,8 +136,25 @@ def _pool_of_node_group(group: Resource, cloud: Cloud) -> MachinePool:
     )
 
 
+def _machine_of_node_group(group: Resource, launch_templates: list[Value]) -> str:
+    """Return the instance type of an EKS node group with its price variants, such as "m5.large windows spot"."""
+    instance_types = [
+        group.get("instance_types").block(),
+        *(template.get("instance_type") for template in launch_templates),
+    ]
+    is_type_unknown = group.get("instance_types").is_hidden or (group.get("launch_template") and not launch_templates)
+    declared_types = (text(instance_type, default="") for instance_type in instance_types)
+    default_type = "unknown" if is_type_unknown else "t3.medium"
+    machine = next((name for name in declared_types if name), default_type)
+    if (group.get("ami_type").text() or "").startswith("WINDOWS"):
+        machine += " windows"
+    if group.get("capacity_type").text() == "SPOT":
+        machine += " spot"
+    return machine
+
+
 def _bill_eks_cluster(resource: Resource, bill: Bill) -> None:
-    bill.pools(
+    bill.add_pools(
         "instance_type",
         [_pool_of_node_group(group, bill.cloud) for group in bill.cloud.attached(resource, "aws_eks_node_group")],
     )
@@ -154,92 +167,121 @@ def _bill_lone_node_group(resource: Resource, bill: Bill) -> None:
     """Bill an EKS node group, unless it is billed with its cluster."""
     clusters = bill.cloud.of("aws_eks_cluster")
     if not any(group is resource for cluster in clusters for group in bill.cloud.attached(cluster, resource.type)):
-        bill.pools("", [_pool_of_node_group(resource, bill.cloud)])
+        bill.add_pools(key="", pools=[_pool_of_node_group(resource, bill.cloud)])
 
 
 def _bill_ecs_service(resource: Resource, bill: Bill) -> None:
     """Record what determines an ECS service's price: its launch type, public IP, task size and platform."""
     tasks = tasks_of(resource, bill.cloud)[:1]
-    launch_types = {
-        strategy.get("capacity_provider").text() for strategy in resource.get("capacity_provider_strategy").blocks()
-    }
-    launch_types = (launch_types | {resource.get("launch_type").text()}) - {None}
-    launch_types = launch_types or {name for task in tasks for name in task.get("requires_compatibilities").texts()}
+    launch_types = _launch_types(resource, tasks)
     if launch_types.isdisjoint(("FARGATE", "FARGATE_SPOT")):
         if any(bill.cloud.of("aws_autoscaling_group")):
             bill.add("tasks on EC2", 1)
             return
-        bill.set("launch_type", "EC2" if launch_types else None)
-    bill.set("capacity_type", "spot" if "FARGATE_SPOT" in launch_types else None)
+        bill.set_setting("launch_type", "EC2" if launch_types else None)
+    bill.set_setting("capacity_type", "spot" if "FARGATE_SPOT" in launch_types else None)
     network = resource.at("network_configuration")
     public = (network.at("awsvpc_configuration") or network).get("assign_public_ip")
-    bill.each([("aws_eip", int(public.text() == "ENABLED" or bool(public.flag())))])
+    if public.text() == "ENABLED" or public.flag():
+        bill.add_per_instance([("aws_eip", 1)])
     for task in tasks:
-        units = task.get("cpu").number()
-        cpu = parse_cpu_count(task.get("cpu")) if units is None else units / 1024
-        bill.state("scheduling.requests.cpu", int(cpu) if cpu and cpu == int(cpu) else cpu or None)
-        memory = (task.get("memory").text() or "").upper().replace(" ", "")
-        bill.state("memory.limit", f"{memory[:-2]}GiB" if memory.endswith("GB") and memory[:-2].isdecimal() else None)
-        bill.setting("cpu_architecture", task.at("runtime_platform").get("cpu_architecture"), "x86_64")
-        bill.setting("os_type", task.at("runtime_platform").get("operating_system_family"), "linux")
+        _bill_ecs_task(task, bill)
+
+
+def _launch_types(resource: Resource, tasks: list[Resource]) -> set[str | None]:
+    """Return an ECS service's capacity providers and launch type, or else those that its tasks require."""
+    launch_types = {
+        strategy.get("capacity_provider").text() for strategy in resource.get("capacity_provider_strategy").blocks()
+    }
+    launch_types = (launch_types | {resource.get("launch_type").text()}) - {None}
+    return launch_types or {name for task in tasks for name in task.get("requires_compatibilities").texts()}
+
+
+def _bill_ecs_task(task: Resource, bill: Bill) -> None:
+    """Record the vCPUs, memory (if written like `2 GB`) and platform of an ECS task definition."""
+    cpu_units = task.get("cpu").number()
+    vcpus = parse_cpu_count(task.get("cpu")) if cpu_units is None else cpu_units / 1024
+    if vcpus and vcpus == int(vcpus):
+        vcpus = int(vcpus)
+    bill.state("scheduling.requests.cpu", vcpus or None)
+
+    memory = (task.get("memory").text() or "").upper().replace(" ", "")
+    gigabytes = memory.removesuffix("GB")
+    bill.state("memory.limit", f"{gigabytes}GiB" if memory.endswith("GB") and gigabytes.isdecimal() else None)
+
+    bill.copy_setting("cpu_architecture", task.at("runtime_platform").get("cpu_architecture"), "x86_64")
+    bill.copy_setting("os_type", task.at("runtime_platform").get("operating_system_family"), "linux")
 
 
 def _bill_lambda_function(resource: Resource, bill: Bill) -> None:
-    bill.setting("architecture", resource.get("architectures").block(), "x86_64")
+    bill.copy_setting("architecture", resource.get("architectures").block(), "x86_64")
 
 
 def _bill_extended_support(resource: Resource, bill: Bill) -> None:
     engine = (resource.get("engine").text() or "").lower()
     version = resource.get("engine_version")
-    if needs_extended_support(engine, version) and not text(resource.get("engine_lifecycle_support"), "").endswith(
-        "disabled"
-    ):
-        bill.set("extended_support", True)
-        bill.add("the higher fee from the third year of extended support", int(is_in_third_year(engine, version)))
+    if not needs_extended_support(engine, version):
+        return
+    has_opted_out = text(resource.get("engine_lifecycle_support"), "").endswith("disabled")
+    if has_opted_out:
+        return
+    bill.set_setting("extended_support", True)
+    if is_in_third_year(engine, version):
+        bill.add("the higher fee from the third year of extended support", count=1)
 
 
 def _bill_rds_instance(resource: Resource, bill: Bill) -> None:
+    """Record what raises the price of an RDS instance: extended support, monitoring, licence and storage."""
     _bill_extended_support(resource, bill)
     retention_days = (
         number(body.get("performance_insights_retention_period")) or 0 for body in (resource.body, *resource.others)
     )
-    bill.add("Performance Insights beyond 7 days", int(max(retention_days) > 7))
+    if max(retention_days) > 7:
+        bill.add("Performance Insights beyond 7 days", count=1)
     engine = resource.get("engine").text() or ""
-    iops = resource.get("iops")
     if engine.startswith(("sqlserver", "oracle")):
-        bill.set("edition", engine.removesuffix("-cdb"))
-        bill.setting("license_model", resource.get("license_model"), "license-included")
+        bill.set_setting("edition", engine.removesuffix("-cdb"))
+        bill.copy_setting("license_model", resource.get("license_model"), "license-included")
+    _bill_rds_storage(resource, bill)
+
+
+def _bill_rds_storage(resource: Resource, bill: Bill) -> None:
+    """Record the storage type, IOPS and throughput of an RDS database where they cost extra."""
+    iops = resource.get("iops")
     kind = text(resource.get("storage_type"), "io1" if number(iops) else "gp2")
-    bill.setting("storage_type", resource.get("storage_type"), "gp2", "gp3", "aurora")
+    bill.copy_setting("storage_type", resource.get("storage_type"), "gp2", "gp3", "aurora")
     # gp3 storage includes up to 12,000 IOPS and 500 MB/s, so only higher values are recorded.
     if kind in ("io1", "io2") or (number(iops) or 0) > 12_000:
-        bill.set("storage_type", kind)
-        bill.setting("iops", iops)
-        # A count of 0 adds nothing, and None adds an item with an unknown amount.
-        bill.add("provisioned IOPS", 0 if iops or iops.is_hidden else None)
+        bill.set_setting("storage_type", kind)
+        bill.copy_setting("iops", iops)
+        if not iops and not iops.is_hidden:
+            bill.add("provisioned IOPS", count=None)  # an unknown amount
     if (number(resource.get("storage_throughput")) or 0) > 500:
-        bill.setting("storage_throughput", resource.get("storage_throughput"))
+        bill.copy_setting("storage_throughput", resource.get("storage_throughput"))
 
 
 def _bill_rds_cluster(resource: Resource, bill: Bill) -> None:
+    """Bill an RDS cluster like an instance, plus its Multi-AZ storage, mixed classes or serverless capacity."""
     _bill_rds_instance(resource, bill)
-    bill.setting("instance_class", resource.get("db_cluster_instance_class"))
+    bill.copy_setting("instance_class", resource.get("db_cluster_instance_class"))
     if bill.stated("settings.tier") == "multi-az-cluster":
-        bill.each([("gp3 storage, one zone", number(resource.get("allocated_storage")))])
+        bill.add_per_instance([("gp3 storage, one zone", number(resource.get("allocated_storage")))])
     classes = Counter(
         text(instance.get("instance_class", "DBInstanceClass"), "unknown") for instance in resource.others
     )
-    if len(classes) > 1:
+    if len(classes) > 1:  # one `instance_class` setting can't describe them
         bill.add_all(classes.items())
     elif "db.serverless" in classes:
-        bill.add("extended support of Aurora Serverless", int(bool(bill.stated("settings.extended_support"))))
+        if bill.stated("settings.extended_support"):
+            bill.add("extended support of Aurora Serverless", count=1)
         scaling = resource.get("serverlessv2_scaling_configuration", "ServerlessV2ScalingConfiguration").block()
         for key in ("min_capacity", "max_capacity"):
-            bill.set(key, scaling.get(key).number())
+            bill.set_setting(key, scaling.get(key).number())
 
 
 def _bill_dynamodb_table(resource: Resource, bill: Bill) -> None:
-    bill.setting("table_class", resource.get("table_class"), "standard")
+    """Record a DynamoDB table's class, and bill the provisioned capacity of its indexes and replicas."""
+    bill.copy_setting("table_class", resource.get("table_class"), "standard")
     if bill.stated("mode") != "provisioned":
         return
     regions = 1 + len(list(resource.get("replica").blocks()))
@@ -256,41 +298,47 @@ def _bill_dynamodb_table(resource: Resource, bill: Bill) -> None:
 
 
 def _bill_opensearch_domain(resource: Resource, bill: Bill) -> None:
+    """Record the data node type and volume of an OpenSearch domain, and bill its master and warm nodes."""
     cluster = resource.get("cluster_config", "elasticsearch_cluster_config").block()
-    bill.setting("instance_type", cluster.get("instance_type"))
-    pools = []
-    for role, default in (("dedicated_master", 3), ("warm", None)):
+    bill.copy_setting("instance_type", cluster.get("instance_type"))
+    node_counts = []
+    for role, default_count in (("dedicated_master", 3), ("warm", None)):
         if cluster.get(f"{role}_enabled").flag():
             machine = text(cluster.get(f"{role}_type"), text(cluster.get("instance_type"), "unknown"))
-            pools.append((machine, number(cluster.get(f"{role}_count"), default)))
-    if any(machine == cluster.get("instance_type").text() for machine, _ in pools):
-        pools.append((text(cluster.get("instance_type"), ""), number(cluster.get("instance_count"), 1)))
-    bill.add_all(pools)
+            node_counts.append((machine, number(cluster.get(f"{role}_count"), default_count)))
+    # If those nodes have the same type as the data nodes, the total for that type must include both.
+    if any(machine == cluster.get("instance_type").text() for machine, _ in node_counts):
+        node_counts.append((text(cluster.get("instance_type"), ""), number(cluster.get("instance_count"), 1)))
+    bill.add_all(node_counts)
     volume = resource.at("ebs_options")
-    bill.setting("volume_type", volume.get("volume_type"), "gp3")
+    bill.copy_setting("volume_type", volume.get("volume_type"), "gp3")
     if volume.get("volume_type").text() == "io1" or (number(volume.get("iops")) or 0) > 3000:
-        bill.setting("iops", volume.get("iops"))
+        bill.copy_setting("iops", volume.get("iops"))
 
 
 def _bill_elasticache(resource: Resource, bill: Bill) -> None:
-    bill.set("engine", "valkey" if resource.get("engine").text() == "valkey" else None)
-    is_old = needs_extended_support(text(resource.get("engine"), "redis"), resource.get("engine_version"))
-    bill.add("extended support of ElastiCache", int(is_old))
+    bill.set_setting("engine", "valkey" if resource.get("engine").text() == "valkey" else None)
+    if needs_extended_support(text(resource.get("engine"), "redis"), resource.get("engine_version")):
+        bill.add("extended support of ElastiCache", count=1)
 
 
 def _bill_app_runner(resource: Resource, bill: Bill) -> None:
+    """Set the vCPUs of an App Runner service, and bill the GB of memory of its minimum instances. None is unknown."""
     bill.state("billing.product", "app-runner")
     size = resource.at("instance_configuration")
+
     cpu = parse_cpu_count(size.get("cpu"))
     if not cpu:
         cpu = None if size.get("cpu") else 1
     elif cpu >= 256:  # CPU units, at 1,024 per vCPU
         cpu = cpu / 1024
     bill.state("scheduling.requests.cpu", cpu)
+
     memory_text = text(size.get("memory"), "2 GB").upper().removesuffix("GB").strip()
     memory = float(memory_text) if memory_text.replace(".", "", 1).isdecimal() else None
     if memory and memory >= 512:  # given in MB
         memory = memory / 1024
+
     scaling = bill.cloud.single(resource.get("auto_scaling_configuration_arn"))
     min_instances = number(scaling.get("min_size"), 1) if scaling else 1
     # Memory is billed all the time, but CPU only while it is in use.
@@ -298,7 +346,8 @@ def _bill_app_runner(resource: Resource, bill: Bill) -> None:
 
 
 def _bill_api_stage_cache(resource: Resource, bill: Bill) -> None:
-    bill.add("the cache of an API stage", int(bool(resource.get("cache_cluster_enabled").flag())))
+    if resource.get("cache_cluster_enabled").flag():
+        bill.add("the cache of an API stage", count=1)
 
 
 def _bill_vpc_endpoint(resource: Resource, bill: Bill) -> None:

@@ -31,7 +31,11 @@ _HUB_UNIT, _REQUEST_UNITS = "Event Hubs Standard throughput unit", "request unit
 
 def _disk_item(kind: str, size: float | None) -> Item:
     """Return the price list's name of a disk, and its size rounded up to a power of two, as disks are sold."""
-    return _DISKS.get(kind, kind), size and 2 ** math.ceil(math.log2(max(size, 4)))
+    name = _DISKS.get(kind, kind)
+    if not size:
+        return name, size
+    smallest_disk_gb = 4
+    return name, 2 ** math.ceil(math.log2(max(size, smallest_disk_gb)))
 
 
 def _managed_disk_item(disk: Value, size: float | None) -> Item:
@@ -42,13 +46,15 @@ def _managed_disk_item(disk: Value, size: float | None) -> Item:
 
 def _bill_virtual_machine(resource: Resource, bill: Bill) -> None:
     is_windows = "windows" in resource.type or bool(resource.at("os_profile_windows_config"))
-    bill.set("os_type", "windows" if is_windows else None)
-    bill.setting("license_type", resource.get("license_type"), "none")
-    bill.set("capacity_type", "spot" if resource.get("priority").text() == "Spot" else None)
+    bill.set_setting("os_type", "windows" if is_windows else None)
+    bill.copy_setting("license_type", resource.get("license_type"), "none")
+    bill.set_setting("capacity_type", "spot" if resource.get("priority").text() == "Spot" else None)
     state_image([resource.get("source_image_reference", "storage_image_reference").block().get("offer")], bill)
     os_disks = resource.get("os_disk", "storage_os_disk").blocks()
-    bill.each(_managed_disk_item(disk, WINDOWS_GB if is_windows else LINUX_GB) for disk in os_disks)
-    bill.each(_managed_disk_item(disk, None) for disk in resource.get("data_disk", "storage_data_disk").blocks())
+    bill.add_per_instance(_managed_disk_item(disk, WINDOWS_GB if is_windows else LINUX_GB) for disk in os_disks)
+    bill.add_per_instance(
+        _managed_disk_item(disk, size=None) for disk in resource.get("data_disk", "storage_data_disk").blocks()
+    )
 
 
 def _read_node_pool(pool: Value) -> MachinePool:
@@ -68,13 +74,13 @@ def _read_node_pool(pool: Value) -> MachinePool:
 
 def _bill_aks_cluster(resource: Resource, bill: Bill) -> None:
     pools = [resource.at("default_node_pool"), *(pool.body for pool in bill.cloud.attached(resource, _POOL))]
-    bill.pools("vm_size", [_read_node_pool(pool) for pool in pools])
+    bill.add_pools("vm_size", [_read_node_pool(pool) for pool in pools])
 
 
 def _bill_lone_node_pool(resource: Resource, bill: Bill) -> None:
     """Bill an AKS node pool, unless it is billed with its cluster."""
     if bill.cloud.single(resource.get("kubernetes_cluster_id"), "azurerm_kubernetes_cluster") is None:
-        bill.pools("", [_read_node_pool(resource.body)])
+        bill.add_pools(key="", pools=[_read_node_pool(resource.body)])
 
 
 def _service_plan_of(app: Resource, cloud: Cloud) -> Resource | None:
@@ -84,6 +90,7 @@ def _service_plan_of(app: Resource, cloud: Cloud) -> Resource | None:
 def _workers_of_plan(plan: Resource) -> MachinePool:
     """Return the machines of an App Service plan as a pool."""
     machine = text(plan.get("sku_name") or plan.at("sku").get("size"), "unknown")
+    # The older resource type marks a Linux plan with `kind` or `reserved`.
     system = plan.get("os_type").text() or plan.get("kind").text() or ("Linux" if plan.get("reserved").flag() else "")
     count = number(plan.get("worker_count") or plan.at("sku").get("capacity"), 1)
     if system.lower() != "linux":
@@ -109,32 +116,34 @@ def _bill_app(resource: Resource, bill: Bill) -> None:
     elif bill.stated("instances") is None:
         bill.add(workers.machine, workers.least)
     else:
+        # The app already has the plan's instance count, so only its size is missing, as in "P1v3 windows".
         machine, _, system = workers.machine.partition(" ")
-        bill.set("sku_name", machine)
-        bill.set("os_type", system)
+        bill.set_setting("sku_name", machine)
+        bill.set_setting("os_type", system)
 
 
 def _bill_plan_without_apps(resource: Resource, bill: Bill) -> None:
+    """Bill the workers of an App Service plan that no app is billed for, unless it is pay-per-use."""
     workers = _workers_of_plan(resource)
     if not _apps_on_plan(resource, bill.cloud) and workers.machine.partition(" ")[0] not in _PAY_PER_USE_PLANS:
-        bill.pools("", [workers])
+        bill.add_pools(key="", pools=[workers])
 
 
 def _bill_sql_database(resource: Resource, bill: Bill) -> None:
-    bill.setting("sku_name", resource.get("sku_name", "requested_service_objective_name"))
-    bill.setting("license_type", resource.get("license_type"), "licenseincluded")
+    bill.copy_setting("sku_name", resource.get("sku_name", "requested_service_objective_name"))
+    bill.copy_setting("license_type", resource.get("license_type"), "licenseincluded")
     bill.add("read replicas", number(resource.get("read_replica_count")))
 
 
 def _bill_redis(resource: Resource, bill: Bill) -> None:
     """Set the node type to a name such as `Standard_C1`, or to the SKU alone if its size is unknown."""
     parts = [resource.get(name).text() for name in ("sku_name", "family", "capacity")]
-    bill.set("node_type", "{}_{}{}".format(*parts) if all(parts) else parts[0])
+    bill.set_setting("node_type", "{}_{}{}".format(*parts) if all(parts) else parts[0])
 
 
 def _bill_storage_account(resource: Resource, bill: Bill) -> None:
-    bill.setting("access_tier", resource.get("access_tier"), "hot")
-    bill.setting("account_tier", resource.get("account_tier"), "standard")
+    bill.copy_setting("access_tier", resource.get("access_tier"), "hot")
+    bill.copy_setting("account_tier", resource.get("account_tier"), "standard")
 
 
 def _bill_cosmos_account(resource: Resource, bill: Bill) -> None:
@@ -145,15 +154,17 @@ def _bill_cosmos_account(resource: Resource, bill: Bill) -> None:
             provisioned = number(part.get("throughput"))
             autoscale_max = number(part.at("autoscale_settings").get("max_throughput"))
             # Autoscale costs 1.5 times as much, and bills at least a tenth of its maximum.
-            min_billed = (
-                None
-                if provisioned is None or autoscale_max is None
-                else (0.15 * autoscale_max or provisioned) * regions
-            )
-            bill.add(_REQUEST_UNITS, min_billed, 1.5 * (autoscale_max or 0) * regions)
+            autoscale_ceiling = 1.5 * (autoscale_max or 0) * regions
+            if provisioned is None or autoscale_max is None:
+                min_billed = None  # unknown
+            else:
+                autoscale_floor = 0.15 * autoscale_max
+                min_billed = (autoscale_floor or provisioned) * regions
+            bill.add(_REQUEST_UNITS, min_billed, most=autoscale_ceiling)
 
 
 def _bill_event_hubs(resource: Resource, bill: Bill) -> None:
+    """Bill the throughput units of a basic or standard namespace, unless its settings already have a fixed number."""
     if bill.stated("settings.throughputUnits") is None and bill.stated("settings.tier") in ("basic", "standard"):
         bill.add(_HUB_UNIT, number(resource.get("capacity"), 1), number(resource.get("maximum_throughput_units")))
 
@@ -162,26 +173,29 @@ def _bill_application_gateway(resource: Resource, bill: Bill) -> None:
     sku = resource.at("sku")
     scaling = resource.at("autoscale_configuration")
     bill.state("billing.product", "application-gateway")
-    bill.setting("sku", sku.get("name"))
+    bill.copy_setting("sku", sku.get("name"))
     if not (sku.get("name").text() or "").endswith("_v2"):
         return
-    least = number(scaling.get("min_capacity") if scaling else sku.get("capacity"))
+    min_instances = number(scaling.get("min_capacity") if scaling else sku.get("capacity"))
     # An instance counts as ten capacity units.
-    bill.add("capacity units", least and 10 * least, 10 * (number(scaling.get("max_capacity")) or 0))
+    min_units = None if min_instances is None else 10 * min_instances
+    max_units = 10 * (number(scaling.get("max_capacity")) or 0)
+    bill.add("capacity units", min_units, most=max_units)
 
 
 def _bill_api_management(resource: Resource, bill: Bill) -> None:
     sku, _, units = (resource.get("sku_name").text() or "").partition("_")
     bill.state("billing.product", "api-management")
-    bill.set("sku", sku)
-    bill.set("units", int(units) if units.isdecimal() else None)
+    bill.set_setting("sku", sku)
+    bill.set_setting("units", int(units) if units.isdecimal() else None)
 
 
 def _bill_search_service(resource: Resource, bill: Bill) -> None:
-    sold_as("azure-search", sku="sku")(resource, bill)
+    bill.state("billing.product", "azure-search")
+    bill.copy_setting("sku", resource.get("sku"))
     replicas, partitions = (number(resource.get(f"{name}_count"), 1) for name in ("replica", "partition"))
-    bill.set("units", int((replicas or 0) * (partitions or 0)))
-    bill.set("partition_count", int(partitions or 0))
+    bill.set_setting("units", int((replicas or 0) * (partitions or 0)))
+    bill.set_setting("partition_count", int(partitions or 0))
 
 
 def _bill_container_app(resource: Resource, bill: Bill) -> None:
@@ -193,7 +207,7 @@ def _bill_container_app(resource: Resource, bill: Bill) -> None:
 
 def _bill_container_group(resource: Resource, bill: Bill) -> None:
     bill.state("billing.product", "container-instances")
-    bill.setting("os_type", resource.get("os_type"), "linux")
+    bill.copy_setting("os_type", resource.get("os_type"), "linux")
     for container in resource.get("container").blocks():
         bill.add("Container Instances vCPU", number(container.get("cpu"), None))
         bill.add("Container Instances memory", number(container.get("memory"), None))
@@ -217,12 +231,12 @@ COMPONENTS: BillersByType = {
     **dict.fromkeys(WEB, _bill_app),
     "azurerm_mssql_database": _bill_sql_database,
     "azurerm_sql_database": _bill_sql_database,
-    "azurerm_mysql_flexible_server": lambda one, bill: bill.setting("iops", one.at("storage").get("iops")),
+    "azurerm_mysql_flexible_server": lambda one, bill: bill.copy_setting("iops", one.at("storage").get("iops")),
     "azurerm_redis_cache": _bill_redis,
     "azurerm_storage_account": _bill_storage_account,
     "azurerm_cosmosdb_account": _bill_cosmos_account,
     "azurerm_eventhub_namespace": _bill_event_hubs,
-    "azurerm_servicebus_namespace": lambda resource, bill: bill.setting("capacity", resource.get("capacity")),
+    "azurerm_servicebus_namespace": lambda resource, bill: bill.copy_setting("capacity", resource.get("capacity")),
     "azurerm_application_gateway": _bill_application_gateway,
     "azurerm_api_management": _bill_api_management,
     "azurerm_search_service": _bill_search_service,
@@ -231,7 +245,7 @@ COMPONENTS: BillersByType = {
     "azurerm_lb": sold_as("azure-load-balancer", sku="sku"),
     "azurerm_firewall": sold_as("azure-firewall", sku_tier="sku_tier"),
     "azurerm_cdn_frontdoor_profile": sold_as("", sku="sku_name"),
-    "azurerm_frontdoor": lambda _, bill: bill.set("sku", "classic"),
+    "azurerm_frontdoor": lambda _, bill: bill.set_setting("sku", "classic"),
 }
 OTHERS: BillersByType = {
     _POOL: _bill_lone_node_pool,

@@ -61,17 +61,20 @@ class Bill:
             item = f"unknown amount of {item}"
             count = 1
             most = None
-        total = f"{self._prefix}billing.total"
-        up_to = f"{self._prefix}billing.up_to"
+        total_field = f"{self._prefix}billing.total"
+        upper_bound_field = f"{self._prefix}billing.up_to"
         if not count and not most:
             return
-        previous_total = self._statement.add(total, item, count, self._origin) - count
+
+        new_total = self._statement.add(total_field, item, count, self._origin)
+        previous_total = new_total - count
         upper_bound = max(most or 0, count)
-        if self._statement.counted(up_to, item):
-            self._statement.add(up_to, item, upper_bound, self._origin)
+        has_upper_bound = bool(self._statement.counted(upper_bound_field, item))
+        if has_upper_bound:
+            self._statement.add(upper_bound_field, item, upper_bound, self._origin)
         elif upper_bound > count:
             # The item's first upper bound must also cover the fixed amounts that were added earlier.
-            self._statement.add(up_to, item, upper_bound + previous_total, self._origin)
+            self._statement.add(upper_bound_field, item, upper_bound + previous_total, self._origin)
 
     def add_paid_elsewhere(self, item: str) -> None:
         """Add an item with a count of 0, to show that it is paid with another component."""
@@ -82,7 +85,7 @@ class Bill:
         for item, count in items:
             self.add(item, count)
 
-    def each(self, items: Iterable[Item]) -> None:
+    def add_per_instance(self, items: Iterable[Item]) -> None:
         """Add items that are billed once for each instance."""
         for item, count in items:
             if count is None:
@@ -90,7 +93,7 @@ class Bill:
             elif count:
                 self._statement.add("billing.each", item, count, self._origin)
 
-    def setting(self, key: str, value: Value, *usual: str) -> None:
+    def copy_setting(self, key: str, value: Value, *usual: str) -> None:
         """Copy a property to the component's settings, unless it is 0 or has one of the `usual` values.
 
         An unknown value adds an unknown item to the bill. An existing setting is kept.
@@ -102,26 +105,27 @@ class Bill:
         elif (value.text() or "").lower() not in usual and value.number() != 0:
             state_setting(self._statement, key, value)
 
-    def set(self, key: str, value: str | float | None) -> None:
+    def set_setting(self, key: str, value: str | float | None) -> None:
         """Add an entry to the component's `settings`, unless the value is empty or the key exists."""
         if value and self.stated(f"settings.{key}") is None:
             self._statement.entry("settings", key, value, self._origin)
 
-    def pools(self, key: str, pools: Sequence[MachinePool]) -> None:
+    def add_pools(self, key: str, pools: Sequence[MachinePool]) -> None:
         """Add the machines and disks of the pools to the bill.
 
         Add only the disks if the component's instances and its setting `key` already describe the machines.
         """
         if pools and self._matches_stated_instances(key, pools):
-            self.each(pools[0].disks)
+            self.add_per_instance(pools[0].disks)
             return
         for pool in pools:
             self.add(pool.machine, pool.least, pool.most)
-            if pool.least is not None:
-                for item, size in pool.disks:
-                    least = pool.least or 0
-                    most = pool.most or 0
-                    self.add(item, None if size is None else size * least, (size or 0) * most)
+            if pool.least is None:
+                continue
+            for item, size in pool.disks:
+                min_size = None if size is None else size * (pool.least or 0)
+                max_size = (size or 0) * (pool.most or 0)
+                self.add(item, min_size, max_size)
 
     def _matches_stated_instances(self, key: str, pools: Sequence[MachinePool]) -> bool:
         """Return whether the component's instances and its setting `key` already describe all the pools."""
@@ -148,14 +152,14 @@ def sold_as(product: str, **settings: str) -> Callable[[Resource, Bill], None]:
     def state(resource: Resource, bill: Bill) -> None:
         bill.state("billing.product", product or None)
         for key, name in settings.items():
-            bill.setting(key, resource.get(name))
+            bill.copy_setting(key, resource.get(name))
 
     return state
 
 
 def copy_settings(**settings: str) -> Callable[[Resource, Bill], None]:
     """Return a function that copies the named properties of a resource to settings."""
-    return sold_as("", **settings)
+    return sold_as(product="", **settings)
 
 
 def parse_cpu_count(value: Value) -> float | None:

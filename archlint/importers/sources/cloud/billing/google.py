@@ -50,12 +50,14 @@ def _is_spot(machine: Value) -> bool:
 
 
 def _bill_machine(body: Value, bill: Bill) -> None:
-    bill.setting("machine_type", body.get("machine_type"))
-    bill.set("provisioning_model", "spot" if _is_spot(body.at("scheduling")) else None)
+    """Record the type, disks, attachments and image of a Compute Engine instance or instance template."""
+    bill.copy_setting("machine_type", body.get("machine_type"))
+    bill.set_setting("provisioning_model", "spot" if _is_spot(body.at("scheduling")) else None)
+    # An instance has `boot_disk`, and a template has `disk` blocks. A disk with a `source` is a separate resource.
     boot = body.at("boot_disk")
     disks = [boot.at("initialize_params")] if boot and not boot.get("source") else list(body.get("disk").blocks())
-    bill.each(item for disk in disks if not disk.get("source") for item in _disk_items(disk, BOOT_GB))
-    bill.each(_attached_items(body))
+    bill.add_per_instance(item for disk in disks if not disk.get("source") for item in _disk_items(disk, BOOT_GB))
+    bill.add_per_instance(_attached_items(body))
     state_image([disk.get("image", "source_image") for disk in disks], bill)
 
 
@@ -77,49 +79,50 @@ def _read_node_pool(pool: Value, zones: int, is_default: bool = False) -> Machin
 
 
 def _bill_gke_cluster(resource: Resource, bill: Bill) -> None:
+    """Bill the node pools of a GKE cluster without Autopilot. A default pool without a size is an unknown amount."""
     zones = len(zones_of(resource)) or REGIONAL_ZONES
-    pools = [_read_node_pool(pool, zones, pool is resource.body) for pool in pools_of(resource, bill.cloud)]
+    pools = [_read_node_pool(pool, zones, is_default=pool is resource.body) for pool in pools_of(resource, bill.cloud)]
     if resource.get("enable_autopilot").flag():
         return
-    bill.pools("machine_type", pools)
+    bill.add_pools("machine_type", pools)
     has_default = not resource.get("remove_default_node_pool").flag() and not resource.at("node_pool")
     if pools and has_default and resource.get("initial_node_count").integer() is None:
-        bill.add("nodes of the default pool", None)
+        bill.add("nodes of the default pool", count=None)
 
 
 def _bill_lone_node_pool(resource: Resource, bill: Bill) -> None:
     """Bill a GKE node pool, unless it is billed with its cluster."""
     clusters = bill.cloud.of("google_container_cluster")
     if not any(pool is resource for cluster in clusters for pool in bill.cloud.attached(cluster, resource.type)):
-        bill.pools("", [_read_node_pool(resource.body, len(zones_of(resource)) or REGIONAL_ZONES)])
+        bill.add_pools(key="", pools=[_read_node_pool(resource.body, len(zones_of(resource)) or REGIONAL_ZONES)])
 
 
 def _bill_sql_instance(resource: Resource, bill: Bill) -> None:
     settings = resource.at("settings")
-    bill.setting("disk_type", settings.get("disk_type"), "pd_ssd")
+    bill.copy_setting("disk_type", settings.get("disk_type"), "pd_ssd")
     if bill.stated("disk.size") is None:
-        bill.each([("SSD storage, one zone", number(settings.get("disk_size"), DATABASE_GB))])
+        bill.add_per_instance([("SSD storage, one zone", number(settings.get("disk_size"), DATABASE_GB))])
 
 
 def _bill_redis(resource: Resource, bill: Bill) -> None:
     bill.state("billing.product", "memorystore")
     if resource.type == "google_redis_cluster":
-        bill.set("node_type", text(resource.get("node_type"), "REDIS_HIGHMEM_MEDIUM"))
+        bill.set_setting("node_type", text(resource.get("node_type"), "REDIS_HIGHMEM_MEDIUM"))
         return
-    bill.setting("sku", resource.get("tier"), "basic")
+    bill.copy_setting("sku", resource.get("tier"), "basic")
     bill.add("read replicas", 1 if resource.get("read_replicas_mode").text() == "READ_REPLICAS_ENABLED" else 0)
 
 
 def _bill_valkey(resource: Resource, bill: Bill) -> None:
     bill.state("billing.product", "memorystore")
-    bill.set("node_type", resource.get("node_type").text())
+    bill.set_setting("node_type", resource.get("node_type").text())
 
 
 def _bill_spanner(resource: Resource, bill: Bill) -> None:
     units = number(resource.get("processing_units")) or 0
     # From 1,000 processing units up, the nodes are already counted as the component's instances.
     bill.add("node", units / 1000 if units < 1000 else 0)
-    bill.setting("edition", resource.get("edition"), "standard")
+    bill.copy_setting("edition", resource.get("edition"), "standard")
 
 
 def _bill_cloud_run(resource: Resource, bill: Bill) -> None:
@@ -127,7 +130,8 @@ def _bill_cloud_run(resource: Resource, bill: Bill) -> None:
     resources = (template.at("spec") or template).at("containers", "resources")
     bill.state("scheduling.requests.cpu", parse_cpu_count(resources.at("limits").get("cpu")))
     throttled = template.at("metadata", "annotations").get("run.googleapis.com/cpu-throttling")
-    bill.set("cpu_allocation", "always" if False in (resources.get("cpu_idle").flag(), throttled.flag()) else None)
+    is_always_allocated = resources.get("cpu_idle").flag() is False or throttled.flag() is False
+    bill.set_setting("cpu_allocation", "always" if is_always_allocated else None)
 
 
 COMPONENTS: BillersByType = {
@@ -142,7 +146,7 @@ COMPONENTS: BillersByType = {
     "google_spanner_instance": _bill_spanner,
     "google_cloud_run_service": _bill_cloud_run,
     "google_cloud_run_v2_service": _bill_cloud_run,
-    "google_storage_bucket": lambda one, bill: bill.setting("storage_class", one.get("storage_class"), "standard"),
+    "google_storage_bucket": lambda one, bill: bill.copy_setting("storage_class", one.get("storage_class"), "standard"),
     "google_compute_global_forwarding_rule": sold_as("cloud-load-balancing"),
     "google_compute_forwarding_rule": sold_as("cloud-load-balancing"),
 }

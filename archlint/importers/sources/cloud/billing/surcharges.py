@@ -55,5 +55,5 @@ def state_image(references: Iterable[Value], bill: Bill) -> None:
                 text for image_filter in source.get("filter").blocks() for text in image_filter.get("values").texts()
             )
     words = " ".join(names).lower()
-    bill.set("os_type", "windows" if "windows" in words else None)
+    bill.set_setting("os_type", "windows" if "windows" in words else None)
     bill.add("the licence of its image", 1 if _LICENSED_IMAGE.search(words) else 0)

@@ -54,6 +54,7 @@ def register_services(resources: Sequence[Resource], directory: Directory) -> No
 def draft_components(resources: Sequence[Resource], around: DraftContext) -> None:
     """Add the component of each operator resource with its fields, and the Kafka topics."""
     for resource in resources:
+        # One object may give several components, which a role such as "-pooler" tells apart.
         address = replace(resource.item.address, key=resource.role.lstrip("-") or None)
         component = around.draft.component(resource.section, resource.name, resource.origin, address)
         resource.state(resource, component, around)
@@ -62,6 +63,11 @@ def draft_components(resources: Sequence[Resource], around: DraftContext) -> Non
             state_verdicts(component, [verdict])
             if component.stated("backup.retention") or component.stated("backup.every"):  # no backup actually runs
                 component.retract("backup")
+    _draft_kafka_topics(resources, around)
+
+
+def _draft_kafka_topics(resources: Sequence[Resource], around: DraftContext) -> None:
+    """Add each Strimzi topic to its Kafka cluster, and add a note on those without one."""
     clusters = {
         (resource.namespace, resource.item.name): resource.name
         for resource in resources

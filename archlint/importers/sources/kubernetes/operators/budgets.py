@@ -45,7 +45,8 @@ def state_blocking_budget(resource: Resource, component: Component, around: Draf
     """Set the disruption budget of a single-instance component if it blocks that instance's eviction."""
     kind = resource.item.kind
     instances = component.leaf(INSTANCES)
-    if instances is None or instances.value != 1 or resource.role:
+    is_secondary_component = bool(resource.role)  # such as the pooler of a database
+    if instances is None or instances.value != 1 or is_secondary_component:
         return
     if kind in _BUDGET_PATHS:
         _state_if_blocking(component, resource.spec.at(*_BUDGET_PATHS[kind]))
@@ -56,6 +57,7 @@ def state_blocking_budget(resource: Resource, component: Component, around: Draf
 
 def _state_if_blocking(component: Component, budget: Part) -> None:
     """Set a budget that a resource configures, if it would keep a single instance from being evicted."""
+    # Operators that call the setting `pdb` only create a budget if it is enabled.
     if budget.name == "pdb" and not budget.first("enable", "enabled").flag():
         return
     min_available = budget["minAvailable"]

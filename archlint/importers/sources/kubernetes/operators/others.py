@@ -35,8 +35,8 @@ KeyPath = tuple[str, ...]
 class OperatorSchema:
     """The paths of the settings in one kind of resource.
 
-    `services` and `copies` are the names of the Services for the primary and for replicas, with `{}` for the resource's
-    name. `otherwise` is the operator's default number of nodes.
+    `services` and `replica_services` are the names of the Services for the primary and for replicas, with `{}` for the
+    resource's name. `default_nodes` is the operator's default number of nodes.
     """
 
     section: Section
@@ -46,8 +46,8 @@ class OperatorSchema:
     disk: KeyPath = ()
     version: KeyPath = ("version",)
     settings: KeyPath = ()
-    otherwise: int | None = None
-    copies: KeyPath = ()
+    default_nodes: int | None = None
+    replica_services: KeyPath = ()
     roles: KeyPath = ()
     backup: KeyPath = ()
     """The path of its backup settings."""
@@ -68,7 +68,7 @@ SHAPES: Mapping[str, OperatorSchema] = MappingProxyType(
             ("{}", "{}-nodes"),
             ("persistence", "storage"),
             ("image",),
-            otherwise=1,
+            default_nodes=1,
         ),
         "RedisFailover.databases.spotahome.com": OperatorSchema(
             "caches",
@@ -77,9 +77,9 @@ SHAPES: Mapping[str, OperatorSchema] = MappingProxyType(
             ("rfr-{}", "rfs-{}", "rfrm-{}"),
             version=("redis", "image"),
             disk=("redis", "storage", "persistentVolumeClaim", "spec", *_DISK),
-            copies=("rfrs-{}",),
+            replica_services=("rfrs-{}",),
             sentinels=("sentinel",),
-            otherwise=3,
+            default_nodes=3,
         ),
         **{
             f"{kind}.redis.redis.opstreelabs.in": OperatorSchema(
@@ -89,11 +89,11 @@ SHAPES: Mapping[str, OperatorSchema] = MappingProxyType(
                 ("{}", "{}-master", "{}-leader"),
                 version=("kubernetesConfig", "image"),
                 disk=("storage", "volumeClaimTemplate", "spec", *_DISK),
-                copies=("{}-replica", "{}-follower"),
+                replica_services=("{}-replica", "{}-follower"),
                 sentinels=("sentinel",),
-                otherwise=otherwise,
+                default_nodes=default_nodes,
             )
-            for kind, nodes, otherwise in (
+            for kind, nodes, default_nodes in (
                 ("Redis", (), 1),
                 ("RedisCluster", ("clusterSize",), None),
                 ("RedisReplication", ("clusterSize",), None),
@@ -105,7 +105,7 @@ SHAPES: Mapping[str, OperatorSchema] = MappingProxyType(
             ("replicas",),
             ("prometheus-operated", "prometheus-{}"),
             ("storage", "volumeClaimTemplate", "spec", *_DISK),
-            otherwise=1,
+            default_nodes=1,
         ),
         "Dragonfly.dragonflydb.io": OperatorSchema("caches", "dragonfly", ("replicas",), version=("image",)),
         "Elasticsearch.elasticsearch.k8s.elastic.co": OperatorSchema(
@@ -148,7 +148,7 @@ SHAPES: Mapping[str, OperatorSchema] = MappingProxyType(
             ("{}-pxc", "{}-haproxy", "{}-proxysql"),
             version=("pxc", "image"),
             disk=("pxc", "volumeSpec", "persistentVolumeClaim", *_DISK),
-            copies=("{}-haproxy-replicas",),
+            replica_services=("{}-haproxy-replicas",),
             backup=("backup",),
         ),
         "InnoDBCluster.mysql.oracle.com": OperatorSchema(
@@ -165,8 +165,8 @@ SHAPES: Mapping[str, OperatorSchema] = MappingProxyType(
             ("{}", "{}-primary"),
             ("storage", "size"),
             ("image",),
-            otherwise=1,
-            copies=("{}-secondary",),
+            default_nodes=1,
+            replica_services=("{}-secondary",),
         ),
         "PostgresCluster.postgres-operator.crunchydata.com": OperatorSchema(
             "datastores",
@@ -176,7 +176,7 @@ SHAPES: Mapping[str, OperatorSchema] = MappingProxyType(
             ("instances", EACH, "dataVolumeClaimSpec", *_DISK),
             ("postgresVersion",),
             ("patroni", "dynamicConfiguration", "postgresql", "parameters"),
-            copies=("{}-replicas",),
+            replica_services=("{}-replicas",),
         ),
         "CassandraDatacenter.cassandra.datastax.com": OperatorSchema(
             "datastores",
@@ -220,8 +220,9 @@ def resources_of(objects: Objects) -> Iterator[Resource]:
     """Yield a component for each custom resource of a kind in `SHAPES`, and for each Kibana."""
     for kind, shape in SHAPES.items():
         for item in objects.of(kind):
-            services = {form.format(item.name): False for form in shape.services}
-            services |= {form.format(item.name): True for form in shape.copies}
+            # Map each Service name to whether it leads to read-only replicas.
+            services = {name_pattern.format(item.name): False for name_pattern in shape.services}
+            services |= {name_pattern.format(item.name): True for name_pattern in shape.replica_services}
             yield Resource(item, shape.section, item.name, services, _state_store)
     for item in objects.of(KIBANA):
         yield Resource(item, "services", item.name, {f"{item.name}-kb-http": False}, _state_kibana)
@@ -232,20 +233,25 @@ def _state_store(resource: Resource, component: Component, around: DraftContext)
     shape = SHAPES[resource.item.kind]
     spec = resource.spec
     version = _first_value_at(spec, shape.version)
-    text = (version.text() or "").rpartition(":")[2]
-    component.state("technology", technology(shape.slug, text), version.origin if version else resource.origin)
+    version_or_image_tag = (version.text() or "").rpartition(":")[2]
+    component.state(
+        "technology", technology(shape.slug, version_or_image_tag), version.origin if version else resource.origin
+    )
     if not shape.nodes or all(map(is_certain, _values_at(spec, shape.nodes))):
         _state_nodes(resource, component, shape)
-    state_size(component, _first_value_at(spec, shape.disk) if shape.disk else spec["-"])
+    absent = spec["-"]  # no resource has this key
+    state_size(component, _first_value_at(spec, shape.disk) if shape.disk else absent)
     if shape.sentinels and (sentinels := spec.at(*shape.sentinels)).is_mapping:
         component.state("failover.automatic", True, sentinels.origin.noted("a sentinel promotes a replica"))
     if shape.settings:
         state_settings(component, spec.at(*shape.settings))
     if shape.backup:
         state_no_backup(resource, component, around, spec.at(*shape.backup))
-    if shape.roles and is_certain(sets := spec[shape.nodes[0]]):
-        _state_voters(component, sets, shape)
-        _state_heap(component, sets)
+    if shape.roles:  # a search cluster, whose `nodes` path starts at its list of node sets
+        node_sets = spec[shape.nodes[0]]
+        if is_certain(node_sets):
+            _state_voters(component, node_sets, shape)
+            _state_heap(component, node_sets)
 
 
 def _state_heap(component: Component, sets: Part) -> None:
@@ -259,7 +265,9 @@ def _state_heap(component: Component, sets: Part) -> None:
         heap = last_heap((options.text() or "", options.origin) for options in (node["jvm"], *variables))
         limit = amount(node.at("resources", "limits", "memory"))
         if heap and limit:
-            candidates.append(((size(heap[0]) or 0) / float(limit), heap, node["resources"]))
+            heap_size, _ = heap
+            share_of_limit = (size(heap_size) or 0) / float(limit)
+            candidates.append((share_of_limit, heap, node["resources"]))
     if candidates:
         _, heap, resources = max(candidates, key=lambda candidate: candidate[0])
         component.entry("settings", "-Xmx", *heap)
@@ -270,7 +278,8 @@ def _state_voters(component: Component, sets: Part, shape: OperatorSchema) -> No
     """Record how many nodes of a search cluster may be its master, if that is not all of them."""
     voting = [node_set for node_set in sets.each() if _may_lead(node_set.at(*shape.roles))]
     if voting and len(voting) < len(list(sets.each())):
-        voters = sum(count(node_set[shape.nodes[-1]], 1) or 0 for node_set in voting)
+        count_key = shape.nodes[-1]
+        voters = sum(count(node_set[count_key], 1) or 0 for node_set in voting)
         component.state("replication.voters", voters or None, voting[0].origin)
 
 
@@ -293,8 +302,8 @@ def _state_nodes(resource: Resource, component: Component, shape: OperatorSchema
                 counts.append(number)
                 origins.append(part.origin)
     if not counts:
-        if shape.otherwise is not None:
-            component.state("instances", shape.otherwise, resource.origin.noted("the operator's default"))
+        if shape.default_nodes is not None:
+            component.state("instances", shape.default_nodes, resource.origin.noted("the operator's default"))
     elif resource.item.plain_kind == "RedisCluster":
         _state_shards(component, spec, counts[0])
     elif len(counts) == 1:
