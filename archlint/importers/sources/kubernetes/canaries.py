@@ -36,7 +36,7 @@ def with_canary_weights(ingresses: Mapping[Object, list[Entry]], objects: Object
                 continue
             main_ingress, main = main_by_rule.pop(_rule_of(canary))  # a rule has at most one canary
             gets_all_traffic = share >= 1
-            if gets_all_traffic and pods.redundancy(canary) > 0:
+            if gets_all_traffic and pods.redundancy(canary) != 0:
                 position = result[main_ingress].index(main)
                 result[main_ingress][position : position + 1] = _after_switch(main_ingress, main, canary, pods)
                 result[item].remove(canary)
