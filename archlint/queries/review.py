@@ -138,14 +138,18 @@ def _redundant_components(analyses: Analyses, report: Report) -> frozenset[str]:
     losses = analyses.single_failures.losses
     fates = SharedFate(analyses.outages)
     for component in losses.components:
+        # A component needs one alternative from each group, so it can't survive losing a group's only one.
         fatal_losses = (group.alternatives[0] for group in losses.groups[component] if len(group.alternatives) == 1)
-        # The ranking lists a domain that holds only one component under that component's name.
-        if is_sole_provider(component) or any(
-            isinstance(lost, Instance) or (isinstance(lost, Domain) and fates.of(lost) is component.host)
-            for lost in fatal_losses
-        ):
+        if is_sole_provider(component) or any(_is_ranked_under(component, lost, fates) for lost in fatal_losses):
             single_points.update((component.label, component.host.label))
     return frozenset(component.label for component in losses.components) - single_points
+
+
+def _is_ranked_under(component: Component, lost: object, fates: SharedFate) -> bool:
+    """Return whether a loss counts as the component's own: an instance, or a domain that holds nothing else."""
+    if isinstance(lost, Instance):
+        return True
+    return isinstance(lost, Domain) and fates.of(lost) is component.host
 
 
 def _undecided_components(analyses: Analyses) -> frozenset[str]:
@@ -165,22 +169,31 @@ def _flow_owners(analyses: Analyses) -> Iterator[tuple[str, str]]:
 def _outages(
     analyses: Analyses, components: list[Component], ranked: Ranking, trials: OverrideTrials
 ) -> Iterator[Outage]:
-    """Yield the outage of each domain, ranked instance and component, the worst first and as far as `WORK` allows."""
+    """Yield the simulated outage of each failure domain, of the worst single instances, and of the components."""
     for domain in _domains(analyses, ranked):
         yield Outage(domain.label, domain.kind, *impact_and_states(analyses, Loss(domains=frozenset({domain})), trials))
     by_label = {component.label: component for component in components}
     for loss in ranked.singles[:WORST]:
         if (owner := by_label.get(loss.instance_of)) is not None:
             yield Outage(loss.lost[0], "instance", *impact_and_states(analyses, Loss(instances=((owner, 1),)), trials))
-    sizes = Counter(analyses.among_related(part.system) for part in components)
-    simulated = Counter[Analyses]()
-    order = ranked.single_ranks
+    yield from _component_outages(analyses, components, ranked, trials)
+
+
+def _component_outages(
+    analyses: Analyses, components: list[Component], ranked: Ranking, trials: OverrideTrials
+) -> Iterator[Outage]:
+    """Yield the outage of each component, the worst first, until its group of related systems has used up `WORK`."""
+    group_sizes = Counter(analyses.among_related(part.system) for part in components)
+    visits = Counter[Analyses]()
+    ranks = ranked.single_ranks
     can_fail = (component for component in components if component.kind != "client")
-    for component in sorted(can_fail, key=lambda part: order.get(part.label, len(order))):
+    for component in sorted(can_fail, key=lambda part: ranks.get(part.label, len(ranks))):
         related = analyses.among_related(component.system)
-        simulated[related] += 1
-        if simulated[related] * sizes[related] <= WORK:
-            yield Outage(component.label, component.kind, *impact_and_states(related, Loss((component,)), trials))
+        # One simulation visits every component of the group.
+        visits[related] += group_sizes[related]
+        if visits[related] <= WORK:
+            impact, states = impact_and_states(related, Loss((component,)), trials)
+            yield Outage(component.label, component.kind, impact, states)
 
 
 def _domains(analyses: Analyses, ranked: Ranking) -> list[Domain]:

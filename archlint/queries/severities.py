@@ -69,16 +69,21 @@ def _is_at_risk(flow: FlowSloResult) -> bool:
     """Return whether a failure may overload the flow, or its best-case chance of meeting the SLO is below `SURE`."""
     if flow.overloading and not flow.met:
         return True
-    return flow.kept is not None and flow.kept[1] < SURE
+    if flow.kept is None:
+        return False
+    _, best_chance = flow.kept
+    return best_chance < SURE
 
 
 def headroom_severity(headroom: Headroom, needed: float = 1.0) -> Severity | None:
     """Return an error if `needed` times the load does not fit, a warning if a limit is near, else at most an info."""
-    first = min((limit.at for limit in headroom.limits), default=float("inf"))
+    max_load_multiple = min((limit.at for limit in headroom.limits), default=float("inf"))
     too_low = [limit for limit in headroom.limits if limit.at < needed * (1 - 1e-6)]
     is_proven = any(not limit.estimated for limit in too_low)  # an assumed load makes at most a warning, as in `check`
+    is_near_limit = max_load_multiple * BUSY < 1  # today's utilisation is above `BUSY`
+    fails_with_a_zone = bool(headroom.stopped)
     return _worst(
-        error=is_proven or bool(headroom.stopped), warning=bool(too_low) or first * BUSY < 1, info=bool(headroom.limits)
+        error=is_proven or fails_with_a_zone, warning=bool(too_low) or is_near_limit, info=bool(headroom.limits)
     )
 
 

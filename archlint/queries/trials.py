@@ -29,6 +29,7 @@ class OverrideTrials:
 
     def __init__(self, request: Request, analyses: Analyses) -> None:
         self._request = request
+        # A trial costs one unit of the budget for each component.
         self._size = max(1, sum(len(system.components) for system in analyses.systems.values()))
         self._budget = TrialBudget(max(FOR_ADVICE, _FEWEST_TRIALS * self._size), least_cost=1)
         self._trials = advice_trials(request)
@@ -63,7 +64,7 @@ class OverrideTrials:
 
 
 def advice_trials(request: Request) -> Trials[str]:
-    """Return trials that test `--set` overrides, which go through the same stages as a user's own `--set`."""
+    """Return a runner that checks advice for new or worse findings, by applying it as `--set` overrides."""
     # Someone follows this advice in an incident, and no review comes between. So any sign of harm counts.
     is_harmed = partial(is_worse, tolerance=1.01, even_if_milder=True, unknown_exposure=0)
     return Trials(partial(_run_checks, request), is_harmed)
@@ -80,7 +81,7 @@ def _with_overrides(request: Request, overrides: tuple[str, ...]) -> Request:
 
 
 def outage_findings(findings: Iterable[ReportedFinding]) -> list[ReportedFinding]:
-    """Return the errors and warnings, except those of the MAN and PRF families, the worst first."""
+    """Return the errors and warnings, the worst first, except those about the manifest itself or missing tests."""
     risks = (
         finding for finding in findings if finding.severity != INFO and not finding.code.startswith(_IGNORED_FAMILIES)
     )

@@ -62,9 +62,12 @@ def render(report: Report, format: str, options: RenderOptions) -> str:
     Raises KeyError for an unknown format.
     """
     module = STATISTICS if options.statistics and format in TEXT_FORMATS else FORMATS[format]
+    # Formats for people merge a component's "can't verify" findings into one.
     if module != STATISTICS and format in (*TEXT_FORMATS, "markdown"):
         from archlint.report.findings.strict_warnings import with_unproven_joined
 
         report = with_unproven_joined(report)
     text: str = import_module(module).render(report, options)
-    return text if format == "github" else without_line_commands(text)
+    if format == "github":  # only this format may contain workflow commands for GitHub Actions
+        return text
+    return without_line_commands(text)

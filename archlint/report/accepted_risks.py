@@ -57,4 +57,5 @@ def _changes_since_acceptance(risk: AcceptedRisk, report: Report) -> Iterator[st
     if not risk.is_found:
         yield "This run didn't find the risk."
     elif risk.exposure is not None and has_worsened(risk.exposure, risk.at):
+        # `risk.at` is the exposure at which the risk was accepted.
         yield f"The exposure has since grown to {exposure_text(risk.exposure)}."

@@ -40,6 +40,7 @@ def footer(report: Report, options: RenderOptions, *, wraps: bool = False) -> st
     if report.summary.no_verdict:
         lines += lines_of(counts_line(report.summary))
     elif report.since is None or not report.since.is_same or report.unsuppressed:
+        # The counts are left out only for an empty change without findings.
         lines.append(counts_line(report.summary, options.color))
     lines += not_checked_lines(report, options)
     lines += lines_of(*inventory_lines(report), scope_line(report), verdict)

@@ -26,7 +26,8 @@ _SET_ASIDE: dict[Role, str] = {
 def what_was_read(contents: Contents, size: str) -> str:
     """Return a sentence on the environment that was read. `size` counts the files and components."""
     name = "production" if contents.is_production else "an unnamed environment"
-    if set(contents.environments) - {name}:
+    more_specific_names = set(contents.environments) - {name}
+    if more_specific_names:
         name = _name_environments(contents.environments, _WIDTH // 2)
     others = _names_that_fit(contents.other_environments, _WIDTH // 2)
     note = "" if contents.is_production else " (not production)"
@@ -49,22 +50,22 @@ def unchecked_production_lines(contents: Contents) -> Iterator[str]:
 def what_was_not_read(contents: Contents, *, with_environments: bool = True, step: str = "") -> list[str]:
     """Return paragraphs on the files that were not read: a count, an example, its advice, and the `step`."""
     lines = [*_environment_line(contents, _WIDTH)] if with_environments else []
-    missing = _missing(contents)
+    missing = _needed_but_unread(contents)
     if groups := _by_form(missing):
         example = next((group[0] for group in groups if group[0].advice), groups[0][0])
         lead = ". For example:" if len(missing) > 1 else " at"
         lines.append(f"Not read: {_count_forms(missing)}{lead} {_path_with_reason(example)}")
     if step:
         lines.append(step)
-    if noted := _only_noted(contents):
+    if noted := _unread_and_not_needed(contents):
         lines.append(f"{_NOTED}: {_count_forms(noted)}.")
     return [visible(line) for line in (*lines, *_set_aside_lines(contents))]
 
 
 def full_lines(contents: Contents, most: int = 20) -> list[str]:
     """Return the environment, the files that were set aside, and a line for each of the first `most` unread ones."""
-    unread = [f"Not read: {entry.form} {_path_with_reason(entry)}" for entry in _missing(contents)]
-    unread += [f"{_NOTED}: {entry.form} {entry.path} ({entry.reason})." for entry in _only_noted(contents)]
+    unread = [f"Not read: {entry.form} {_path_with_reason(entry)}" for entry in _needed_but_unread(contents)]
+    unread += [f"{_NOTED}: {entry.form} {entry.path} ({entry.reason})." for entry in _unread_and_not_needed(contents)]
     lines = [*_environment_line(contents, 2 * _WIDTH), *_set_aside_lines(contents)]
     lines += unread[:most]
     if len(unread) > most:
@@ -110,7 +111,8 @@ def _environment_line(contents: Contents, width: int) -> Iterator[str]:
     if read and not contents.is_production:
         line += ", not production"
     if others:
-        line += f". Others (`--env`): {_names_that_fit(others, width - len(line) - 33)}"
+        room = width - len(line) - 33  # leave space for the label and for "and N more"
+        line += f". Others (`--env`): {_names_that_fit(others, room)}"
     yield f"{line}."
 
 
@@ -137,14 +139,14 @@ def _likeliest_production(aside: Sequence[Entry]) -> Entry:
     return min(inferred, key=lambda entry: len(entry.path), default=aside[0])
 
 
-def _missing(contents: Contents) -> Sequence[Entry]:
-    """Return the unread entries that need advice. If nothing was read, all do."""
+def _needed_but_unread(contents: Contents) -> Sequence[Entry]:
+    """Return the unread entries that the verdict depends on. If no deployment was read, that is all of them."""
     return contents.missing if contents.has_deployment else contents.of("unread")
 
 
-def _only_noted(contents: Contents) -> list[Entry]:
+def _unread_and_not_needed(contents: Contents) -> list[Entry]:
     """Return the unread entries that don't affect the verdict."""
-    missing = set(_missing(contents))
+    missing = set(_needed_but_unread(contents))
     return [entry for entry in contents.of("unread") if entry not in missing]
 
 

@@ -19,11 +19,11 @@ from archlint.system.elements import Cache, Component, Datastore, Flow, Service,
 
 _TOKEN = re.compile(rf"{STRING}|[A-Za-z_:][\w:]*+|\}}")
 _SELECTOR = re.compile(r"\$(service|target|exporter|address)\b")
-_VALUE = re.compile(r"\$(name|object|resource|topic|group)")
+_NAME_PLACEHOLDER = re.compile(r"\$(name|object|resource|topic|group)")
 _NAMESPACED_LABELS = ("deployment", "statefulset", "cronjob", "job_name", "pod", "container", "horizontalpodautoscaler")
-_OWN_METRICS = frozenset({"requests", "histogram", "unit"})
-_OWN_CONVENTION = _OWN_METRICS | {"failed"}
-_ANY = 'job!=""'
+_CUSTOM_METRIC_KEYS = frozenset({"requests", "histogram", "unit"})
+_CUSTOM_CONVENTION_KEYS = _CUSTOM_METRIC_KEYS | {"failed"}
+_ANY_JOB = 'job!=""'
 
 
 def first_of(queries: Iterable[str]) -> str:
@@ -115,6 +115,7 @@ class Requests:
 
     def bucket_rates(self) -> str:
         """Return the query for the rate of each histogram bucket."""
+        # `bucket` is stored without its closing brace.
         return f"sum by ({', '.join(('le', *self.by))}) (rate({self.bucket}}}[5m]))"
 
     def rate(self) -> str:
@@ -149,8 +150,11 @@ class Requests:
 
     def possibly_slow_rate(self, seconds: float) -> str:
         """Return the query for the rate of requests that may have taken longer: the next smaller bucket decides."""
-        fast = f"max without (le) (rate({self._buckets(buckets.at_most(self._bound(seconds)))}[5m]))"
-        return f"{self.timed_rate()} - (sum({fast}) or 0 * count({self.bucket}}}))"
+        fast_buckets = self._buckets(buckets.at_most(self._bound(seconds)))
+        surely_fast = f"max without (le) (rate({fast_buckets}[5m]))"
+        all_buckets = self.bucket + "}"
+        # If the histogram has no bucket that small, `0 * count` gives 0 instead of no data.
+        return f"{self.timed_rate()} - (sum({surely_fast}) or 0 * count({all_buckets}))"
 
     def fast(self, seconds: float) -> str:
         """Return the selector of the histogram bucket at exactly `seconds`."""
@@ -173,14 +177,22 @@ class Requests:
 
     def _buckets(self, matcher: str) -> str:
         """Return the selector of the histogram buckets that `matcher` accepts."""
+        # `bucket` is stored without its closing brace.
         return f"{self.bucket}, {matcher}}}"
 
 
 def zero_if_only_probes(served: Iterable[Requests], *, is_timed: bool) -> list[str]:
     """Return fallback queries that give 0, instead of no data, for a service that only gets health checks."""
     # A service that has had only probes is measured, but its requests have no series.
-    probed = (requests.without(probes) for requests in served if (probes := requests.probe_matchers()))
-    return [f"0 * count({requests.bucket + '}' if is_timed else requests.with_status()})" for requests in probed]
+    queries = []
+    for requests in served:
+        probe_filters = requests.probe_matchers()
+        if not probe_filters:
+            continue
+        unfiltered = requests.without(probe_filters)
+        selector = unfiltered.bucket + "}" if is_timed else unfiltered.with_status()
+        queries.append(f"0 * count({selector})")
+    return queries
 
 
 def _is_up(exporter: Exporter) -> str:
@@ -188,6 +200,23 @@ def _is_up(exporter: Exporter) -> str:
     selector = f"{exporter.metric}{{$exporter}}"
     # Any other metric shows a live node just by existing, so `>= bool 0` turns its value into 1.
     return selector if exporter.metric.endswith("_up") else f"{selector} >= bool 0"
+
+
+def _exporter_metrics(name_words: list[str], monitored: Collection[Component]) -> list[str]:
+    """Return a metric of each known exporter whose technology is named, or run by a monitored component."""
+    metrics = []
+    for exporter in field_metric_rules().exporters:
+        technology_names = {*exporter.runs, *exporter.short}
+        if set(name_words) & technology_names or any(runs(target, *exporter.runs) for target in monitored):
+            metrics.append(exporter.metric)
+    return metrics
+
+
+def _scrape_job_selector(name_words: list[str]) -> str:
+    """Return the `up` selector of the Prometheus job that scrapes an exporter with this name."""
+    # The job of an exporter is usually named after what it watches: `postgres`, not `postgres-exporter`.
+    job = "[-_.]".join(word for word in name_words if word not in ("exporter", "prometheus")) or "prometheus"
+    return f'up{{job=~"(.*/)?(prometheus[-_])?{job}([-_]exporter)?"}}'
 
 
 class Series:
@@ -198,10 +227,9 @@ class Series:
         self._mapping = mapping
         overrides = mapping.components.get(component.label) or mapping.components.get(component.name, {})
         # The global metric names don't apply to a component that selects its own convention.
-        ignored_keys = {*_OWN_CONVENTION, "service"} if "convention" in overrides else set()
-        self._settings = {key: value for key, value in mapping.settings.items() if key not in ignored_keys} | dict(
-            overrides
-        )
+        ignored_keys = {*_CUSTOM_CONVENTION_KEYS, "service"} if "convention" in overrides else set()
+        inherited = {key: value for key, value in mapping.settings.items() if key not in ignored_keys}
+        self._settings = inherited | dict(overrides)
 
     def named(self, *names: str, topic: str = "", group: str = "") -> list[str]:
         """Return the mapping's queries with these names, filled in for this component."""
@@ -228,7 +256,10 @@ class Series:
         return next(known, None) if server_of(self.component) is None else None
 
     def takes_only_exporter(self) -> bool:
-        """Return whether to attribute any exporter of this technology to the component, as no other may run it."""
+        """Return whether every exporter of this technology can be assumed to monitor this component.
+
+        That holds if the configuration doesn't identify its exporter, and no other component may run the technology.
+        """
         if self.exporter is None or self.setting("exporter") or self.setting("name"):
             return False
         others = (other for other in self.component.system.components.values() if other is not self.component)
@@ -244,14 +275,20 @@ class Series:
         queries = self.filled(template)
         if self.exporter is None or "$exporter" not in template or not self.takes_only_exporter():
             return queries
-        selector = f"{self.exporter.metric}{{{_ANY}}}"
+        for_any_job = template.replace("$exporter", _ANY_JOB)
+        fallback = f"({for_any_job}) unless on () ({self._other_exporters_query(self.exporter)})"
+        return [*queries, self._fill(fallback)]
+
+    def _other_exporters_query(self, exporter: Exporter) -> str:
+        """Return a query that has data if Prometheus scrapes more such exporters than this component can have."""
+        selector = f"{exporter.metric}{{{_ANY_JOB}}}"
+        seen_in_last_day = f"{selector} or (up{{{_ANY_JOB}}} and on (job, instance) last_over_time({selector}[1d]))"
         max_instances = self.most_exporters()
-        targets = f"{selector} or (up{{{_ANY}}} and on (job, instance) last_over_time({selector}[1d]))"
-        limits = {"instance": max_instances} | ({"job": 1} if max_instances > 1 else {})
-        has_other_exporters = " or ".join(
-            f"count(count by ({label}) ({targets})) > {limit}" for label, limit in limits.items()
-        )
-        return [*queries, self._fill(f"({template.replace('$exporter', _ANY)}) unless on () ({has_other_exporters})")]
+        too_many_instances = f"count(count by (instance) ({seen_in_last_day})) > {max_instances}"
+        if max_instances <= 1:
+            return too_many_instances
+        several_jobs = f"count(count by (job) ({seen_in_last_day})) > 1"
+        return f"{too_many_instances} or {several_jobs}"
 
     def answers(self) -> list[str]:
         """Return queries that give 0 while a node or its exporter is lost, or none without a known exporter."""
@@ -265,24 +302,19 @@ class Series:
         return "" if self.exporter is None else self.filled(_is_up(self.exporter))[0]
 
     def delivered(self) -> list[str]:
-        """Return selectors whose data proves that this exporter or Prometheus is working; none for other components."""
-        words = re.findall(r"[^-_.]+", self.component.name.lower().replace("exporter", "-exporter-"))
-        watched = [target for edge in self.component.outgoing if edge.phase == "control" for target in edge.targets]
-        has_exporter_name = "exporter" in words or ("metrics" in words and bool(watched))
+        """If the component is itself an exporter or Prometheus, return selectors whose data proves that it works."""
+        name_words = re.findall(r"[^-_.]+", self.component.name.lower().replace("exporter", "-exporter-"))
+        monitored = [target for edge in self.component.outgoing if edge.phase == "control" for target in edge.targets]
+        has_exporter_name = "exporter" in name_words or ("metrics" in name_words and bool(monitored))
         is_exporter = has_exporter_name and isinstance(self.component, Service)
         if not is_exporter and not runs(self.component, "prometheus"):
             return []
-        metrics = [
-            exporter.metric
-            for exporter in field_metric_rules().exporters
-            if set(words) & {*exporter.runs, *exporter.short} or any(runs(target, *exporter.runs) for target in watched)
-        ]
+        metrics = _exporter_metrics(name_words, monitored)
         if not metrics and any(edge.fails_requests for edge in self.component.outgoing):
             return []  # an application, such as `invoice-exporter`
-        # The job of an exporter is usually named after what it watches: `postgres`, not `postgres-exporter`.
-        job = "[-_.]".join(word for word in words if word not in ("exporter", "prometheus")) or "prometheus"
-        scraped = f'up{{job=~"(.*/)?(prometheus[-_])?{job}([-_]exporter)?"}}'
-        return [self._fill(query) for query in (*(f"{metric}{{{_ANY}}}" for metric in metrics), scraped)]
+        selectors = [f"{metric}{{{_ANY_JOB}}}" for metric in metrics]
+        selectors.append(_scrape_job_selector(name_words))
+        return [self._fill(selector) for selector in selectors]
 
     def timed(self, flow: Flow | None = None) -> list[Requests]:
         """Return the selectors of served requests that have a histogram. If none has, return all; they find no data."""
@@ -304,7 +336,10 @@ class Series:
         return self._mapping.flows.get(flow.label) or self._mapping.flows.get(flow.name) or ""
 
     def possibly_served(self, flow: Flow | None = None) -> list[Requests]:
-        """Return the selectors of `served`, then those of all other conventions, unless the configuration chose one."""
+        """Return request selectors for the usual metric conventions, then for all others that could apply.
+
+        If the configuration chose a convention, only that one is used.
+        """
         defaults = self._conventions()
         selectors = self.served(flow)
         if self.is_configured():
@@ -312,10 +347,11 @@ class Series:
         for convention in self._mapping.conventions:
             if convention in defaults or convention.counted_by == "caller":
                 continue
-            # Its job may scrape a proxy of another technology too.
-            if self.exporter is not None and "$exporter" in convention.service:
+            # The job that scrapes this component's exporter may also scrape a proxy of another technology.
+            is_matched_by_scrape_job = "$exporter" in convention.service
+            if self.exporter is not None and is_matched_by_scrape_job:
                 continue
-            # A configured `service` would replace the matcher that chooses one reporter.
+            # A second matcher (after a comma) picks one reporter of a request. A configured `service` would drop it.
             if "service" in self._settings and "," in convention.service[0]:
                 continue
             selectors += self._requests(convention.configured(self._settings), self.of_flow(flow))
@@ -323,11 +359,11 @@ class Series:
 
     def is_configured(self) -> bool:
         """Return whether the configuration says how the component's requests are counted."""
-        return "convention" in self._settings or not _OWN_CONVENTION.isdisjoint(self._settings)
+        return "convention" in self._settings or not _CUSTOM_CONVENTION_KEYS.isdisjoint(self._settings)
 
     def as_callee(self, convention: Convention) -> list[Requests]:
         """Return the selectors for all calls to this component, in a convention for client-side metrics."""
-        return list(self._requests(convention, ""))
+        return list(self._requests(convention, flow_matchers=""))
 
     def as_caller(self, templates: Iterable[str]) -> list[str]:
         """Return the label matchers of the templates, filled in for this component and without braces."""
@@ -341,7 +377,7 @@ class Series:
         """Return the selectors of the calls to this component, as its callers count them."""
         is_store = isinstance(self.component, Datastore | Cache) and stated(self.component.spec, "model") != "object"
         conventions = self._conventions_for("database-client" if is_store else "http-client")
-        return [requests for convention in conventions for requests in self._requests(convention, "")]
+        return [requests for convention in conventions for requests in self._requests(convention, flow_matchers="")]
 
     def _conventions(self) -> list[Convention]:
         """Return the metric conventions: the configured one, or those of the technology and protocol."""
@@ -356,43 +392,57 @@ class Series:
         speaks_grpc = protocols == {"grpc"} or runs(self.component, "grpc")
         lineage = technology.lineage if technology else ()
         defaults = self._conventions_for(*lineage, "grpc" if speaks_grpc else "http")
-        if _OWN_METRICS.isdisjoint(self._settings):
-            return sorted(defaults, key=lambda convention: set(lineage).isdisjoint(convention.used_for))
-        # Custom metrics use the labels of the first convention, and of any whose metric name they end with.
-        names = (self.setting("histogram").removesuffix("_bucket"), self.setting("requests"))
-        endings = {other: (other.requests, other.histogram or other.requests) for other in defaults}
-        matching = [
-            other for other in defaults if other is defaults[0] or any(name.endswith(endings[other]) for name in names)
-        ]
-        probes = ", ".join(convention.without_probes for convention in matching)
-        routes = tuple(dict.fromkeys(label for convention in matching for label in convention.routes))
-        return [replace(defaults[0], without_probes=probes, routes=routes)]
+        has_custom_metrics = not _CUSTOM_METRIC_KEYS.isdisjoint(self._settings)
+        if has_custom_metrics:
+            return [self._convention_for_custom_metrics(defaults)]
+        # The technology's own conventions come before those of the protocol.
+        return sorted(defaults, key=lambda convention: set(lineage).isdisjoint(convention.used_for))
+
+    def _convention_for_custom_metrics(self, defaults: list[Convention]) -> Convention:
+        """Return the first default, with the probe and route labels of those that the custom metrics resemble.
+
+        A metric resembles a convention if it has that convention's metric name, with any prefix.
+        """
+        custom_names = (self.setting("histogram").removesuffix("_bucket"), self.setting("requests"))
+        first = defaults[0]
+        similar = []
+        for convention in defaults:
+            standard_names = (convention.requests, convention.histogram or convention.requests)
+            if convention is first or any(name.endswith(standard_names) for name in custom_names):
+                similar.append(convention)
+        probes = ", ".join(convention.without_probes for convention in similar)
+        routes = tuple(dict.fromkeys(label for convention in similar for label in convention.routes))
+        return replace(first, without_probes=probes, routes=routes)
 
     def _conventions_for(self, *uses: str) -> list[Convention]:
         return [convention for convention in self._mapping.conventions if not set(uses).isdisjoint(convention.used_for)]
 
     def _requests(self, convention: Convention, flow_matchers: str) -> Iterable[Requests]:
         """Yield the selectors of the requests in a convention, a set for each way to match the service."""
-        for service in (variant for selector in convention.service for variant in self._variants(selector)):
+        service_matchers = (variant for selector in convention.service for variant in self._variants(selector))
+        for service in service_matchers:
             matchers = ", ".join(filter(None, (service, flow_matchers)))
             matchers = ", ".join((matchers, *self._without_probes(convention, matchers)))
             failed = f"{matchers}, {convention.failed}" if convention.failed else matchers
             requests = Requests(
-                self._fill(f"{convention.requests}{{{matchers}}}"),
-                self._fill(f"{convention.failures or convention.requests}{{{failed}}}"),
-                self._fill(f"{convention.histogram}_count{{{matchers}}}"),
-                self._fill(f"{convention.histogram}_bucket{{{matchers}}}").removesuffix("}"),
-                PER_SECOND[convention.unit],
-                convention,
+                counted=self._fill(f"{convention.requests}{{{matchers}}}"),
+                failed=self._fill(f"{convention.failures or convention.requests}{{{failed}}}"),
+                timed=self._fill(f"{convention.histogram}_count{{{matchers}}}"),
+                # This selector stays open, so that a matcher on `le` can be appended.
+                bucket=self._fill(f"{convention.histogram}_bucket{{{matchers}}}").removesuffix("}"),
+                per_second=PER_SECOND[convention.unit],
+                convention=convention,
             )
+            # If other libraries use the same metric name, the status label tells their series apart.
             yield replace(requests, counted=requests.with_status()) if convention.shared_name else requests
 
     def _without_probes(self, convention: Convention, matchers: str) -> Iterable[str]:
         """Return the matchers that exclude probes, except on labels by which the configuration selects routes."""
         configured = MATCHER.finditer(f"{matchers}, {self.setting('labels')}")
-        chosen = {matcher["label"] for matcher in configured if "!" not in matcher["operator"]}
-        probes = MATCHER.finditer(convention.without_probes)
-        return dict.fromkeys(matcher[0] for matcher in probes if matcher["label"] not in chosen)
+        # `=` and `=~` select values, while `!=` and `!~` only exclude some.
+        selecting_labels = {matcher["label"] for matcher in configured if "!" not in matcher["operator"]}
+        probe_filters = MATCHER.finditer(convention.without_probes)
+        return dict.fromkeys(matcher.group() for matcher in probe_filters if matcher["label"] not in selecting_labels)
 
     def _variants(self, template: str) -> list[str]:
         """Return a copy of the template for each combination of the selectors, such as `$service`, that it names."""
@@ -405,6 +455,7 @@ class Series:
         """Return the matchers for a placeholder such as `$service`: the configured one, or the mapping's."""
         if name in self._settings:
             return [self._settings[name]]
+        # `$product` matches any name or abbreviation of the exporter's technology.
         product = "|".join((*self.exporter.runs, *self.exporter.short)) if self.exporter else "exporter"
         templates = (template.replace("$product", product) for template in self._mapping.selectors[name])
         return dict.fromkeys(variant for template in templates for variant in self._variants(template))
@@ -423,8 +474,9 @@ class Series:
         """Return a label matcher with names filled in, and with other components that would match excluded."""
         label, operator, text = matcher.groups()
         is_pattern = "~" in operator
-        filled = _VALUE.sub(lambda name: escape_for_string(values[name[1]], is_pattern=is_pattern), text)
+        filled = _NAME_PLACEHOLDER.sub(lambda name: escape_for_string(values[name[1]], is_pattern=is_pattern), text)
         others = self._others_matched(text, values) if operator == "=~" else ""
+        # `$object` is a Kubernetes name, which is only unique within its namespace.
         if label in _NAMESPACED_LABELS and "$object" in text:
             filled += self._namespace_matcher
         return f"{label}{operator}{filled}" + (f', {label}!~"{others}"' if others else "")
@@ -434,21 +486,23 @@ class Series:
 
         `api-.*` would count the pods of `api-gateway`, and `.*db.*` the calls to `orders-db`.
         """
+        # Only patterns with a trailing wildcard, such as `"$name-.*"` or `".*$resource.*"`, are handled.
         shape = re.fullmatch(r'"(\.\*)?\$(name|object|resource)(-?)\.\*"', pattern)
         if shape is None:
             return ""
-        prefix, placeholder, separator = shape.groups(default="")
+        leading_wildcard, placeholder, separator = shape.groups(default="")
         own_name = values[placeholder]
         stem = own_name + separator
         matched = []
         for name in dict.fromkeys(other[placeholder] for other in self._other_names):
-            is_match = stem in name if prefix else name.startswith(stem)
+            is_match = stem in name if leading_wildcard else name.startswith(stem)
             if is_match and name != own_name:
                 matched.append(escape_for_string(name, is_pattern=True))
-        return f"{prefix}({'|'.join(matched)}).*" if matched else ""
+        return f"{leading_wildcard}({'|'.join(matched)}).*" if matched else ""
 
     @cached_property
     def _names(self) -> Mapping[str, str]:
+        """Return the component's name in the manifest (`name`), Kubernetes (`object`) and the cloud (`resource`)."""
         if name := self._settings.get("name"):
             return {"name": name, "object": _object_name(name), "resource": name}
         return _names_in_labels(self.component)
@@ -480,7 +534,7 @@ def _names_in_labels(component: Component) -> Mapping[str, str]:
     """Return the component's name in the manifest, in Kubernetes, and as a part of its name in the cloud."""
     name = component.name
     deployed = imported_names(component).name or name
-    # The shorter name also matches if the deployed one has another spelling of the stage.
+    # Prefer `orders` to `orders-prod`, because it also matches a resource named `orders-production`.
     return {"name": name, "object": _object_name(deployed), "resource": name if name in deployed else deployed}
 
 
@@ -493,14 +547,11 @@ def unused_names(mapping: MetricMapping, systems: Collection[System]) -> list[st
     """Return a note for each name in the metrics configuration that no manifest of the run has."""
     components = {name for system in systems for part in system.components.values() for name in (part.name, part.label)}
     flows = {name for system in systems for flow in system.flows.values() for name in (flow.name, flow.label)}
+    unused = [("component", name) for name in mapping.components if name not in components]
+    unused += [("flow", name) for name in mapping.flows if name not in flows]
     return [
-        f"`metrics.{table}.{name}` in the configuration is unused, because no {kind} has that name"
-        for table, kind, configured_names, known in (
-            ("components", "component", mapping.components, components),
-            ("flows", "flow", mapping.flows, flows),
-        )
-        for name in configured_names
-        if name not in known
+        f"`metrics.{kind}s.{name}` in the configuration is unused, because no {kind} has that name"
+        for kind, name in unused
     ]
 
 

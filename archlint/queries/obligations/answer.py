@@ -47,12 +47,15 @@ def _row(claim: Obligation, today: datetime.date) -> ObligationRow:
     state = claim.state(today)
     located = locate(claim.at, claim.field)
     layers = claim.at.system.document.layers
-    # Test dates are recorded in the manifest, so point at a deployment file only if there is none.
-    in_files = layers.line_of(claim.at.path) if layers and not layers.is_written else None
-    file, line = in_files or (located.file, located.place.line)
-    last = claim.evidence.last
-    ends = None if last is None or state is State.FAILED else last + datetime.timedelta(days=claim.trial.days)
-    return ObligationRow(claim, state, file, line, claim.dated or located.path, ends)
+    # Test dates are recorded in the manifest, so point at a deployment file only if no manifest is written.
+    in_deployment_file = layers.line_of(claim.at.path) if layers and not layers.is_written else None
+    file, line = in_deployment_file or (located.file, located.place.line)
+    last_tested = claim.evidence.last
+    expires = None
+    if last_tested is not None and state is not State.FAILED:
+        expires = last_tested + datetime.timedelta(days=claim.trial.days)
+    test_date_path = claim.dated or located.path
+    return ObligationRow(claim, state, file, line, test_date_path, expires)
 
 
 def count_states(rows: Sequence[ObligationRow]) -> list[tuple[State, int]]:

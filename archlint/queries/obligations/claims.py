@@ -62,7 +62,8 @@ SOME_MINUTES = "5m"
 
 def obligations(analyses: Analyses) -> list[Obligation]:
     """Return the obligations of a run that can pass, first those whose failure would do most harm."""
-    return split_failing(all_claims(analyses), analyses)[0]
+    can_pass, _ = split_failing(all_claims(analyses), analyses)
+    return can_pass
 
 
 def all_claims(analyses: Analyses) -> list[Obligation]:
@@ -90,26 +91,16 @@ def _system_claims(system: System, analyses: Analyses) -> Iterator[Obligation]:
 def _load_claim(flow: Flow, analyses: Analyses) -> Obligation:
     """Return the obligation that a flow holds its peak with surge, and whether the last load test counts."""
     surge = analyses.surges.of(flow)
-    needed = analyses.surges.rate_of(flow)
+    needed_rate = analyses.surges.rate_of(flow)
     test = stated(flow.system.manifest.verification, "load_test")
     tests_other_flow = test not in (None, NONE) and test.flow not in (None, flow.name)
     evidence = Evidence() if tests_other_flow else of_control(test, "verification.load_test")
-    changed = ""
-    if (
-        evidence.holds
-        and test.peak is not None
-        and exceeds(sum(map(analyses.surges.rate_of, flows_of_load_test(flow, test.flow))), test.peak)
-    ):
-        changed = f"the last test only sustained {show(test.peak, '/s')}"
-    elif evidence.holds and test.duration is not None and test.duration < LOAD_SECONDS:
-        changed = f"the last test only sustained its peak for {show(test.duration, 's')}"
-    elif evidence.holds and is_uniform(test.profile):
-        changed = "the last test used uniform load, which doesn't exercise keys and caches like production traffic"
-    surplus = f" (peak {show(given(flow.spec.peak), '/s')} x {surge:g})" if surge != 1 else ""
+    retest_reason = _why_load_test_falls_short(flow, analyses) if evidence.holds else ""
+    arithmetic = f" (peak {show(given(flow.spec.peak), '/s')} x {surge:g})" if surge != 1 else ""
     stubs = _stub_advice(call for call in flow.system.calls if not isinstance(call.caller, Job))
     claim = Obligation(
-        claim=f"the '{flow.name}' flow handles {show(needed, '/s')}{surplus}",
-        method=f"send {show(needed, '/s')} for {show(LOAD_SECONDS, 's')} using a recorded traffic mix{stubs}",
+        claim=f"the '{flow.name}' flow handles {show(needed_rate, '/s')}{arithmetic}",
+        method=f"send {show(needed_rate, '/s')} for {show(LOAD_SECONDS, 's')} using a recorded traffic mix{stubs}",
         passes=flow_condition(flow),
         trial=TRIALS["load"],
         target=flow.system.name,
@@ -117,12 +108,27 @@ def _load_claim(flow: Flow, analyses: Analyses) -> Obligation:
         field="peak",
         reach=2,
         evidence=evidence,
-        changed=changed,
+        changed=retest_reason,
         dated="verification.load_test.proven",
         limits=PassCriteria.of_flow(flow),
-        rate=needed,
+        rate=needed_rate,
     )
+    # If `load_test` is taken by another flow, this flow's test date goes under `verification.experiments`.
     return with_experiment_dates(claim) if tests_other_flow else claim
+
+
+def _why_load_test_falls_short(flow: Flow, analyses: Analyses) -> str:
+    """Return why the system's passed load test doesn't prove that the flow holds its peak, or "" if it does."""
+    test = stated(flow.system.manifest.verification, "load_test")
+    if test.peak is not None:
+        needed_rate = sum(map(analyses.surges.rate_of, flows_of_load_test(flow, test.flow)))
+        if exceeds(needed_rate, test.peak):
+            return f"the last test only sustained {show(test.peak, '/s')}"
+    if test.duration is not None and test.duration < LOAD_SECONDS:
+        return f"the last test only sustained its peak for {show(test.duration, 's')}"
+    if is_uniform(test.profile):
+        return "the last test used uniform load, which doesn't exercise keys and caches like production traffic"
+    return ""
 
 
 def _stub_advice(calls: Iterable[Call]) -> str:
@@ -142,6 +148,7 @@ def _component_claims(component: Component, analyses: Analyses) -> Iterator[Obli
         and component.spec.backup is None
         and configured_backup(component) not in (None, NONE)
     ):
+        # Only its settings configure backups, so there is no `backup` field to hold the test date.
         yield with_experiment_dates(_restore_claim(component, analyses))
     if isinstance(component, Service):
         if _is_enabled(component, "load_shedding"):
@@ -184,6 +191,7 @@ def _blocked_calls_claim(store: Component, analyses: Analyses) -> Obligation:
 
 
 def _failover_method(component: Component, analyses: Analyses) -> str:
+    """Return how to cause a failover in a test. Without shell access, the team can't kill the primary itself."""
     manual_step = ", then fail over manually" if stated(component.spec, "failover.automatic") is False else ""
     if fails_over_elsewhere(component) and not offers(component, "shell"):
         return f"block calls to '{component.label}' in its primary location under write load{manual_step}"
@@ -196,21 +204,22 @@ def _failover_method(component: Component, analyses: Analyses) -> str:
 def _failover_claim(component: Component, analyses: Analyses) -> Obligation:
     """Return the obligation that a component serves again in time after losing its primary."""
     rto = recovery(component, "instance", "zone")
-    claimed = stated(component.spec, "failover.time")
-    time = rto if rto is not None else claimed
+    failover_time = stated(component.spec, "failover.time")
+    max_outage = rto if rto is not None else failover_time
     rpo = rpo_of(component, "instance")
-    lost = seconds_lost_in_failover(component, analyses.geography) if rpo is None else rpo
-    within = "" if time is None else f" within {show(time, 's')}"
+    seconds_of_lost_writes = seconds_lost_in_failover(component, analyses.geography) if rpo is None else rpo
+    when = "after" if max_outage is None else f"within {show(max_outage, 's')} of"
     keeps_no_writes = isinstance(component, Cache | Service)
-    loss_text = "" if lost is None and keeps_no_writes else f", and {_allowed_loss(lost)}"
+    loss_text = (
+        "" if seconds_of_lost_writes is None and keeps_no_writes else f", and {_allowed_loss(seconds_of_lost_writes)}"
+    )
     verb = "serves requests" if keeps_no_writes else "accepts writes"
+    targets = {"rto.instance": max_outage, "rpo.instance": seconds_of_lost_writes}
     return Obligation(
-        claim=f"'{component.label}' {verb} again{within} of losing its primary" if within else (
-            f"'{component.label}' {verb} again after losing its primary"
-        ),
+        claim=f"'{component.label}' {verb} again {when} losing its primary",
         method=_failover_method(component, analyses),
-        passes=f"the first write succeeds within {show(time or USUAL_FAILOVER, 's')}{loss_text}",
-        limits=PassCriteria(outage=float(time or USUAL_FAILOVER)),
+        passes=f"the first write succeeds within {show(max_outage or USUAL_FAILOVER, 's')}{loss_text}",
+        limits=PassCriteria(outage=float(max_outage or USUAL_FAILOVER)),
         trial=TRIALS["failover"],
         target=component.name,
         at=component,
@@ -220,7 +229,7 @@ def _failover_claim(component: Component, analyses: Analyses) -> Obligation:
             of_control(stated(component.spec, "failover"), "failover"),
             *of_rehearsals(component.system, "failover", component),
         ),
-        missing=tuple(field for field, value in (("rto.instance", time), ("rpo.instance", lost)) if value is None),
+        missing=tuple(field for field, value in targets.items() if value is None),
     )  # fmt: skip
 
 
@@ -242,6 +251,7 @@ def _restore_claim(component: Component, analyses: Analyses) -> Obligation:
     tested = of_control(test, "verification.restore_test")
     is_slow = duration is not None and time is not None and duration > time
     if is_slow:
+        # A restore that worked but took too long counts as a failed test.
         tested = Evidence(failed=tested.last, by=tested.by)
     within = "" if time is None else f" within {show(time, 's')}"
     return Obligation(

@@ -25,9 +25,9 @@ def user_condition(component: Component, analyses: Analyses, requests: str = "re
 
 
 def caller_condition(dependency: Call | DependsOn, analyses: Analyses) -> tuple[str, tuple[str, ...], PassCriteria]:
-    """Return the pass condition for the requests that use a dependency, its missing fields and its limits.
+    """Return when a test that disrupts a dependency passes: (text, fields missing for it, numeric criteria).
 
-    The strictest value of each objective counts.
+    The criteria combine the SLO of the strictest flow that uses the dependency with the latency limits on the call.
     """
     objectives = analyses.objectives
     flow = strictest_flow(dependency, analyses)
@@ -47,11 +47,13 @@ def caller_condition(dependency: Call | DependsOn, analyses: Analyses) -> tuple[
 
 
 def strictest_flow(dependency: Call | DependsOn, analyses: Analyses) -> Flow | None:
-    """Return the flow with the strictest objective among those that use a dependency, or None."""
-    making = flows_making(dependency) if isinstance(dependency, Call) else ()
-    flows = [flow for flow in making if analyses.promises.objective(flow)]
-    slo = analyses.objectives.availability(dependency.owner)
-    return max(flows, key=lambda flow: PassCriteria.of_flow(flow).success, default=slo.flow if slo else None)
+    """Return the flow with the strictest SLO that makes this call, or else that needs its caller, or None."""
+    flows_with_call = flows_making(dependency) if isinstance(dependency, Call) else ()
+    flows_with_slo = [flow for flow in flows_with_call if analyses.promises.objective(flow)]
+    owner_slo = analyses.objectives.availability(dependency.owner)
+    if flows_with_slo:
+        return max(flows_with_slo, key=lambda flow: PassCriteria.of_flow(flow).success)
+    return owner_slo.flow if owner_slo else None
 
 
 def flow_condition(flow: Flow, limits: PassCriteria | None = None, requests: str = "requests") -> str:

@@ -24,9 +24,9 @@ from archlint.system.elements import (
 
 USUAL_WINDOW = 30.0
 """Seconds in which a breaker without a `window` should open."""
-USUAL_DELAY, USUAL_FAST = 10.0, 1.0
+USUAL_DELAY, DEFAULT_FAIL_FAST_SECONDS = 10.0, 1.0
 """Seconds, for a call without a timeout: the delay added to its target, and the limit for failing fast."""
-FAST = 95.0
+FAIL_FAST_PERCENTILE = 95.0
 """The percent of requests that must fail fast: an open breaker lets a few through to test the target."""
 
 
@@ -52,26 +52,7 @@ def _slow_target_claims(call: Call, analyses: Analyses) -> Iterator[Obligation]:
     target = call.targets[0]
     timeout = call.timeout if call.has_timeout else None
     delay = USUAL_DELAY if timeout is None else timeout * 2
-    window = stated(call.spec, "circuit_breaker.window")
-    opens = float(window) if isinstance(window, float | int) else USUAL_WINDOW
-    passes, missing, user_limits = caller_condition(call, analyses)
-    user_limits = replace(user_limits, delay=delay)
-    latency_targets = [seconds for _, seconds in user_limits.latencies]
-    limits: PassCriteria | None = user_limits
-    if call.is_required and not _claims_a_fallback(call) and len(call.targets) == 1:
-        # Requests that need the target can't succeed, so test only that the failure is contained.
-        missing = ()
-        if control == "bulkhead":  # only a load that fills it shows anything
-            passes = f"with the bulkhead full, only requests that need '{target.label}' fail"
-            limits = None
-        else:
-            fast = (FAST, min([timeout or USUAL_FAST, *latency_targets[-1:]]))
-            passes = f"after {show(opens, 's')}, requests that need '{target.label}' fail fast ({latency_text(*fast)})"
-            limits = PassCriteria(FAST / 100, (fast,), after=opens, may_fail=True, delay=delay)
-    elif control == "circuit_breaker" and any((timeout or delay) >= seconds for seconds in latency_targets):
-        # Until the breaker opens, requests wait longer than the latency target.
-        passes = f"after {show(opens, 's')}, {passes}"
-        limits = replace(user_limits, after=opens)
+    passes, missing, limits = _slow_target_condition(call, control, timeout, delay, analyses)
     yield Obligation(
         claim=f"'{caller.label}' stays fast while '{target.label}' is slow",
         method=f"add {show(delay, 's')} of latency to '{target.label}' for 5m",
@@ -87,13 +68,51 @@ def _slow_target_claims(call: Call, analyses: Analyses) -> Iterator[Obligation]:
     )
 
 
+def _slow_target_condition(
+    call: Call, control: str, timeout: float | None, delay: float, analyses: Analyses
+) -> tuple[str, tuple[str, ...], PassCriteria | None]:
+    """Return when a test that delays the call's target passes: (text, fields missing for it, numeric criteria).
+
+    `control` is the safeguard under test: "circuit_breaker" or "bulkhead".
+    """
+    window = stated(call.spec, "circuit_breaker.window")
+    opens_after = float(window) if isinstance(window, float | int) else USUAL_WINDOW
+    passes, missing, limits = caller_condition(call, analyses)
+    limits = replace(limits, delay=delay)
+    latency_targets = [seconds for _, seconds in limits.latencies]
+
+    if call.is_required and not _claims_a_fallback(call) and len(call.targets) == 1:
+        # Requests that need the target can't succeed, so test only that the failure is contained.
+        target = call.targets[0]
+        if control == "bulkhead":
+            return f"with the bulkhead full, only requests that need '{target.label}' fail", (), None
+        fail_within = min([timeout or DEFAULT_FAIL_FAST_SECONDS, *latency_targets[-1:]])
+        latency = latency_text(FAIL_FAST_PERCENTILE, fail_within)
+        passes = f"after {show(opens_after, 's')}, requests that need '{target.label}' fail fast ({latency})"
+        limits = PassCriteria(
+            success=FAIL_FAST_PERCENTILE / 100,
+            latencies=((FAIL_FAST_PERCENTILE, fail_within),),
+            after=opens_after,
+            may_fail=True,
+            delay=delay,
+        )
+        return passes, (), limits
+
+    if control == "circuit_breaker" and any((timeout or delay) >= seconds for seconds in latency_targets):
+        # Until the breaker opens, requests wait longer than the latency target.
+        return f"after {show(opens_after, 's')}, {passes}", missing, replace(limits, after=opens_after)
+    return passes, missing, limits
+
+
 def _slowness_evidence(call: Call, control: str) -> Evidence:
     """Return the past tests that show how a control handles a slow target."""
     evidence = of_protection(call, control)
     # A recorded loss of the target opens a breaker too, but shows nothing about slow answers.
-    if evidence.fingerprint and evidence.by != control:
-        slowed = of_rehearsals(call.system, "dependency-latency", call.targets[0])
-        return latest(of_control(stated(call.spec, control), control), *slowed)
+    is_from_another_experiment = evidence.fingerprint and evidence.by != control
+    if is_from_another_experiment:
+        latency_tests = of_rehearsals(call.system, "dependency-latency", call.targets[0])
+        dates_on_control = of_control(stated(call.spec, control), control)
+        return latest(dates_on_control, *latency_tests)
     return evidence
 
 
@@ -132,7 +151,9 @@ def _lost_target_claims(item: Call | DependsOn, analyses: Analyses) -> Iterator[
         )
         if item.spec.phase == "startup":
             claim = _as_claim_of_a_start(claim, item.owner, target)
-        yield claim if _claims_a_fallback(item) and len(item.targets) == 1 else with_experiment_dates(claim)
+        # `fallback.proven` can hold the test date for one target. Other dates go under `verification.experiments`.
+        has_own_date_field = _claims_a_fallback(item) and len(item.targets) == 1
+        yield claim if has_own_date_field else with_experiment_dates(claim)
 
 
 def _as_claim_of_a_start(claim: Obligation, owner: Component, target: Component) -> Obligation:

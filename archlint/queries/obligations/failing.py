@@ -52,7 +52,7 @@ def _is_shown_to_fail(claim: Obligation, analyses: Analyses, *, follows_cascades
         reads = cold_reads(claim.at, analyses.capacity)
         return reads is not None and reads.is_too_much
     if isinstance(claim.at, Call | DependsOn) and not all(map(works, claim.at.fallback_steps)):
-        return False  # it fails because a test did, and only a new test can change that
+        return False  # keep the claim, because only a new test can show that the failed fallback works again
     losses = losses_of(claim)
     subject = _observed_entry(claim, analyses)
     if subject is None:

@@ -39,6 +39,9 @@ def _fingerprint_text(claim: Obligation) -> str:
     limits = claim.limits
     if limits is None:
         return ""
-    times = (limits.after, limits.outage or 0, limits.delay, *(part for pair in limits.latencies for part in pair))
-    numbers = (f"{number:.9g}" for number in (limits.success, int(limits.may_fail), *times))
-    return " ".join([claim.at.name if isinstance(claim.at, Flow) else "", *sorted(claim.hits), *numbers])
+    numbers = [limits.success, int(limits.may_fail), limits.after, limits.outage or 0, limits.delay]
+    for percentile, seconds in limits.latencies:
+        numbers += [percentile, seconds]
+    flow_name = claim.at.name if isinstance(claim.at, Flow) else ""
+    disrupted = sorted(claim.hits)
+    return " ".join([flow_name, *disrupted, *(f"{number:.9g}" for number in numbers)])

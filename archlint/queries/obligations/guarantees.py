@@ -56,6 +56,7 @@ def guarantees(analyses: Analyses) -> list[GuaranteeRow]:
 
 
 def _guarantee_row(verdict: Verdict) -> GuaranteeRow:
+    """Return the row for one required capability of a flow, with its distinct hops, the broken ones first."""
     required = verdict.requirement
     hops = sorted(
         dict.fromkeys(_hop_row(hop, verdict) for hop in verdict.hops), key=lambda hop: STATES.index(hop.state)
@@ -70,14 +71,23 @@ def _hop_row(hop: Hop, verdict: Verdict) -> HopRow:
     """Return the state of a guarantee at one hop, with its reason, remedy and place."""
     element = verdict.requirement.at if isinstance(hop, Unknown) else hop.at
     located = locate(element, hop.field if isinstance(hop, Breach) else "")
-    place = located.file, located.place.line, located.path
+    row = HopRow(
+        state="not known",
+        hop=_hop_name(element),
+        because="",
+        remedy="",
+        needs=(),
+        file=located.file,
+        line=located.place.line,
+        path=located.path,
+    )
     if isinstance(hop, Breach):
-        return HopRow("broken", _hop_name(element), hop.message, _remedy_text(hop), (), *place)
+        return row._replace(state="broken", because=hop.message, remedy=_remedy_text(hop))
     if isinstance(hop, Satisfied):
-        return HopRow("holds", _hop_name(element), hop.because, "", (), *place)
+        return row._replace(state="holds", because=hop.because)
     if isinstance(hop, Unknown):
-        return HopRow("not known", _hop_name(element), "", "", hop.fields, *place)
-    return HopRow("not known", _hop_name(element), hop.because, "", verdict.needs(hop) if hop.fields else (), *place)
+        return row._replace(needs=hop.fields)
+    return row._replace(because=hop.because, needs=verdict.needs(hop) if hop.fields else ())
 
 
 def _remedy_text(breach: Breach) -> str:

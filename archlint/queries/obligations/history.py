@@ -22,7 +22,7 @@ COMMITS = 200
 
 _COPIES = ("technology", "mode", "nodes", "replicas", "zones", "replication", "failover")
 _WAITS = ("timeout", "retries", "circuit_breaker", "bulkhead", "fallback")
-RESTS_ON: Mapping[str, tuple[str, ...]] = {
+DECIDING_FIELDS_BY_TRIAL: Mapping[str, tuple[str, ...]] = {
     **dict.fromkeys(("failover", "partition", "instance-loss", "zone-loss", "region-loss", "restart"), _COPIES),
     **dict.fromkeys(("dependency-latency", "dependency-loss"), _WAITS),
     "linearizability": (*_COPIES, "reads_from"),
@@ -36,7 +36,9 @@ RESTS_ON: Mapping[str, tuple[str, ...]] = {
 }
 """Fields that decide the outcome of a trial, in addition to the control that it tests."""
 
-_OBSERVED = frozenset({"proven", "failed", "fingerprint", "description", "lag_p99", "restore_time", "retention"})
+_IRRELEVANT_TO_TESTS = frozenset(
+    {"proven", "failed", "fingerprint", "description", "lag_p99", "restore_time", "retention"}
+)
 """Fields that may change while the control works as before."""
 
 
@@ -55,9 +57,15 @@ def with_changes(claims: Iterable[Obligation]) -> Iterator[Obligation]:
         return load(texts[-1], file).document.data if texts else None
 
     for claim in claims:
-        is_unproven = claim.changed or not claim.evidence.holds
-        before = None if is_unproven else manifest_at_proof(claim.at.system.document.name, str(claim.evidence.proven))
-        yield claim if before is None else replace(claim, changed=next(_changes(claim, before), ""))
+        if claim.changed or not claim.evidence.holds:
+            yield claim  # it needs a test anyway
+            continue
+        before = manifest_at_proof(claim.at.system.document.name, str(claim.evidence.proven))
+        if before is None:
+            yield claim
+        else:
+            first_change = next(_changes(claim, before), "")
+            yield replace(claim, changed=first_change)
 
 
 def _versions(file: str) -> list[bytes]:
@@ -76,10 +84,7 @@ def _changes(claim: Obligation, before: Any) -> Iterator[str]:
     parts: list[Element] = [claim.at]
     if isinstance(claim.at, Flow) and claim.at.entry is not None:
         parts += [part for part in RequestGraph().needed_by([claim.at]) if part.system is claim.at.system]
-    fields = {*RESTS_ON.get(claim.trial.name, ()), field_keys(claim.field)[0]}
-    verification = claim.at.system.manifest.verification
-    if claim.evidence.by == "verification.load_test" and stated(verification, "load_test.peak"):
-        fields.discard("peak")  # the new peak is compared with the tested rate instead
+    fields = _fields_behind_proof(claim)
     for part in parts:
         # Find the element by its route, because its list index may have changed.
         try:
@@ -92,12 +97,22 @@ def _changes(claim: Obligation, before: Any) -> Iterator[str]:
             yield from _differences(part.name, {key: old[key] for key in old if key in fields}, new)
 
 
+def _fields_behind_proof(claim: Obligation) -> set[str]:
+    """Return the fields whose change invalidates the claim's last test."""
+    tested_field = field_keys(claim.field)[0]
+    fields = {*DECIDING_FIELDS_BY_TRIAL.get(claim.trial.name, ()), tested_field}
+    verification = claim.at.system.manifest.verification
+    if claim.evidence.by == "verification.load_test" and stated(verification, "load_test.peak"):
+        fields.discard("peak")  # the new peak is compared with the tested rate instead
+    return fields
+
+
 def _differences(name: str, old: Any, new: Any) -> Iterator[str]:
     """Yield in words each value that differs between `old` and `new`."""
     if isinstance(old, dict) and isinstance(new, dict):
         # A field that is set for the first time was only unknown before, and is no change.
         for key in old:
-            if key in new and key not in _OBSERVED:
+            if key in new and key not in _IRRELEVANT_TO_TESTS:
                 yield from _differences(f"{name}.{key}", old[key], new[key])
     elif old != new:
         previous = "" if isinstance(old, dict | list) else f" (it was {old})"

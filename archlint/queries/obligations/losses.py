@@ -28,29 +28,28 @@ from archlint.queries.obligations.model import TRIALS, Obligation, with_experime
 from archlint.records import replace
 from archlint.system.elements import NONE, Component, Flow, Service, System, Topic, stated
 
-NAMED = 3
-BLIP = 5.0
+MAX_NAMES = 3
+MIN_GRACE_SECONDS = 5.0
 """The fewest seconds for which requests may fail when an instance is killed, to allow for those in flight."""
 
 
 def loss_claims(system: System, analyses: Analyses) -> Iterator[Obligation]:
     """Yield obligations that flows survive a lost zone, region or instance, and that single components restart."""
     failures = analyses.single_failures
-    used: dict[Flow | None, list[Component]] = {}
+    components_by_flow: dict[Flow | None, list[Component]] = {}
     for component in system.components.values():
         for hit in failures.hits(component):
-            used.setdefault(hit.flow, []).append(component)
+            components_by_flow.setdefault(hit.flow, []).append(component)
     single_points = {point.place for point in failures.points if point.scope == "instance"}
     for flow in analyses.promises.of_availability:
         if flow.system is not system:
             continue
-        needed = list(dict.fromkeys(used.get(flow, ())))
+        needed = list(dict.fromkeys(components_by_flow.get(flow, ())))
         for kind in ("zone", "region"):
             yield from _place_claims(flow, kind, survived_zones(flow, failures, kind), needed)
         # The loss of a primary is an experiment of its own.
-        yield from _instance_claims(
-            flow, [part for part in needed if part not in single_points and _is_redundant(part)]
-        )
+        redundant = [part for part in needed if part not in single_points and _is_redundant(part)]
+        yield from _instance_claims(flow, redundant)
     for component in system.components.values():
         if component in single_points and stated(component.spec, "failover") in (None, NONE):
             yield from _restart_claims(component, analyses)
@@ -59,26 +58,30 @@ def loss_claims(system: System, analyses: Analyses) -> Iterator[Obligation]:
 def _place_claims(flow: Flow, kind: str, places: list[str], needed: list[Component]) -> Iterator[Obligation]:
     """Yield an obligation for each zone or region whose loss the flow should survive."""
     # A primary in the lost place stops the flow until another has taken over.
-    after = max([BLIP, *(_takeover_seconds(part, kind) for part in needed)])
+    after = max([MIN_GRACE_SECONDS, *(_takeover_seconds(part, kind) for part in needed)])
     for place in places:
         if not (action := _lose_place(kind, place, needed)):
             continue
         method = f"{action} for 15m"
-        yield _survival_claim(flow, f"{kind}-loss", f"{kind} '{place}'", method, [place], after, part=place)
+        yield _survival_claim(
+            flow, f"{kind}-loss", f"{kind} '{place}'", method, [place], after, experiment_suffix=place
+        )
 
 
 def _lose_place(kind: str, place: str, needed: list[Component]) -> str:
     """Return how to take a zone or region away; "" if only the provider can."""
     stoppable = [part for part in needed if not isinstance(part, Topic) and offers(part, "stop")]
     self_managed = [part for part in stoppable if platform_of(part) not in ("provider", "hosted")]
-    stores = [part.label for part in stoppable if keeps_data(part) and part not in self_managed]
-    if self_managed and not stores:
+    managed_stores = [part.label for part in stoppable if keeps_data(part) and part not in self_managed]
+    if self_managed and not managed_stores:
         return f"stop all instances in {kind} '{place}'"
     if kind == "region":
         return f"block all traffic to region '{place}'"
-    if not stores:
+    if not managed_stores:
         return ""
-    failover = f"force a failover of {listed_names(stores, 'or', NAMED)} if its primary is in zone '{place}'"
+    failover = (
+        f"force a failover of {listed_names(managed_stores, 'or', MAX_NAMES)} if its primary is in zone '{place}'"
+    )
     return f"{failover}, and stop your instances there" if self_managed else f"{failover}, and monitor requests"
 
 
@@ -93,36 +96,55 @@ def _instance_claims(flow: Flow, redundant: list[Component]) -> Iterator[Obligat
     pods = [component.name for component in redundant if offers(component, "kubernetes")]
     others = [component.name for component in redundant if component.name not in pods]
     # What kubectl cannot stop gets a separate claim, so that the experiment on pods does not prove it.
-    for names, part in ((pods, ""), (others, "others")):
-        if names:
-            subject = f"'{names[0]}'" if len(names) == 1 else "each in turn"
-            verbs = dict.fromkeys(stop_instance(component) for component in redundant if component.name in names)
-            method = f"{' or '.join(verbs)} one instance of {subject} at peak load"
-            yield _survival_claim(
-                flow, "instance-loss", f"an instance of {listed_names(names, 'or', NAMED)}", method, names, BLIP, part
-            )
+    for names, suffix in ((pods, ""), (others, "others")):
+        if not names:
+            continue
+        subject = f"'{names[0]}'" if len(names) == 1 else "each in turn"
+        verbs = dict.fromkeys(stop_instance(component) for component in redundant if component.name in names)
+        method = f"{' or '.join(verbs)} one instance of {subject} at peak load"
+        lost = f"an instance of {listed_names(names, 'or', MAX_NAMES)}"
+        yield _survival_claim(
+            flow,
+            "instance-loss",
+            lost,
+            method,
+            disrupted=names,
+            grace_seconds=MIN_GRACE_SECONDS,
+            experiment_suffix=suffix,
+        )
 
 
 def _survival_claim(
-    flow: Flow, scenario: str, lost: str, method: str, hits: list[str], after: float, part: str
+    flow: Flow,
+    scenario: str,
+    lost: str,
+    method: str,
+    disrupted: list[str],
+    grace_seconds: float,
+    experiment_suffix: str,
 ) -> Obligation:
-    """Return the obligation that a flow survives a loss, and meets its objective after `after` seconds."""
+    """Return the obligation that a flow meets its SLO again within `grace_seconds` of a loss.
+
+    `experiment_suffix`, such as a zone's name, tells several experiments of one scenario apart.
+    """
     system = flow.system
-    # A test date for the whole system counts for each `part`, unless it was recorded for another claim.
-    system_tests = [test for test in of_rehearsals(system, scenario, None) if not (part and test.fingerprint)]
+    # A system-wide test counts for these experiments too, unless its fingerprint ties it to another claim.
+    system_tests = [
+        test for test in of_rehearsals(system, scenario, None) if not (experiment_suffix and test.fingerprint)
+    ]
     return with_experiment_dates(
         Obligation(
             claim=f"the '{flow.name}' flow survives losing {lost}",
             method=method,
-            passes=_pass_condition(flow, after),
+            passes=_pass_condition(flow, grace_seconds),
             trial=TRIALS[scenario],
-            target=f"{system.name}-{part}" if part else system.name,
+            target=f"{system.name}-{experiment_suffix}" if experiment_suffix else system.name,
             at=flow,
             field="slo",
             reach=2,
             evidence=latest(*system_tests),
-            hits=tuple(hits),
-            limits=replace(PassCriteria.of_flow(flow), after=after),
+            hits=tuple(disrupted),
+            limits=replace(PassCriteria.of_flow(flow), after=grace_seconds),
         )
     )
 
@@ -133,31 +155,43 @@ def _pass_condition(flow: Flow, after: float) -> str:
 
 def with_recovery_times(claims: list[Obligation], analyses: Analyses) -> Iterator[Obligation]:
     """Yield the claims, extending each flow's grace period to at least the recovery time that `impact` computes."""
-    follows = can_follow_cascades(claims, analyses)
+    can_simulate = can_follow_cascades(claims, analyses)
     timeline_of = cache(lambda related, loss: timeline(related.outages, loss))
 
-    def seconds(flow: Flow, loss: Loss) -> float:
+    def recovery_seconds(flow: Flow, loss: Loss) -> float:
         related = analyses.among_related(flow.system)
-        if follows or loss.domains:
+        if can_simulate or loss.domains:
             return timeline_of(related, loss).interruption(flow)
-        return removal_time(related.outages, *loss.instances[0])
+        # The system is too large to simulate each outage, so count only the time to remove the lost instance.
+        component, lost_count = loss.instances[0]
+        return removal_time(related.outages, component, lost_count)
 
     for claim in claims:
         flow = claim.at
-        if isinstance(flow, Flow) and claim.limits is not None:
-            after = max((seconds(flow, loss) for loss in losses_of(claim) if _may_take_time(loss)), default=0.0)
-            if after > claim.limits.after:
-                yield replace(claim, passes=_pass_condition(flow, after), limits=replace(claim.limits, after=after))
-                continue
-        yield claim
+        if not isinstance(flow, Flow) or claim.limits is None:
+            yield claim
+            continue
+        recovery_time = max(
+            (recovery_seconds(flow, loss) for loss in losses_of(claim) if _may_take_time(loss)), default=0.0
+        )
+        grace_period = claim.limits.after
+        if recovery_time > grace_period:
+            limits = replace(claim.limits, after=recovery_time)
+            yield replace(claim, passes=_pass_condition(flow, recovery_time), limits=limits)
+        else:
+            yield claim
 
 
 def _may_take_time(loss: Loss) -> bool:
-    """Return whether recovery may wait for a failover, a health check or autoscaling. This avoids most cascades."""
-    return bool(loss.domains) or any(
-        not isinstance(part, Service) or balancers_of(part) or guests_of(part) or growth_time(part)
-        for part, _ in loss.instances
-    )
+    """Return whether recovery may be slow enough to be worth simulating. For a plain service instance it isn't."""
+    if loss.domains:
+        return True
+    for component, _ in loss.instances:
+        may_fail_over = not isinstance(component, Service)
+        # A service may wait for a load balancer's health check, for the workloads that it hosts, or for autoscaling.
+        if may_fail_over or balancers_of(component) or guests_of(component) or growth_time(component):
+            return True
+    return False
 
 
 def _restart_claims(component: Component, analyses: Analyses) -> Iterator[Obligation]:

@@ -121,7 +121,10 @@ class Obligation:
 
 
 def with_experiment_dates(claim: Obligation) -> Obligation:
-    """Return the obligation with its test dates under `verification.experiments`, as it has no control field."""
+    """Return the obligation with the test results that `verification.experiments` records for it.
+
+    Use it for a claim that has no field of its own for a test date, such as `failover.proven`.
+    """
     recorded = of_experiment(claim.at.system, claim.experiment)
     dated = key_route("verification", "experiments", claim.experiment, "proven")
     return replace(claim, evidence=latest(recorded, claim.evidence), dated=dated)

@@ -41,7 +41,11 @@ def safeguard_claims(system: System, analyses: Analyses) -> Iterator[Obligation]
 
 
 def _claim(trial: str, at: Element, field: str, *, that: str, do: str, passes: str, target: str = "") -> Obligation:
-    """Return an obligation with its past tests. `field` ends in `proven` if the control has its own dates."""
+    """Return an obligation with its latest test: the claim (`that`), how to test it (`do`), and when it `passes`.
+
+    A `field` such as `idempotency.proven` holds the test date itself. For any other field, the date is recorded under
+    `verification.experiments`.
+    """
     claim = Obligation(
         claim=that, method=do, passes=passes, trial=TRIALS[trial], target=target or at.name, at=at, field=field, reach=1
     )
@@ -50,8 +54,8 @@ def _claim(trial: str, at: Element, field: str, *, that: str, do: str, passes: s
     if last_key != "proven":
         return with_experiment_dates(replace(claim, evidence=rehearsed))
     control = key_route(*control_keys)
-    of_field = of_control(stated(at.spec, control) if control else at.spec, control)
-    return replace(claim, evidence=latest(of_field, rehearsed))
+    control_spec = stated(at.spec, control) if control else at.spec
+    return replace(claim, evidence=latest(of_control(control_spec, control), rehearsed))
 
 
 def _within(seconds: Any, default: str) -> str:

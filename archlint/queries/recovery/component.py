@@ -19,7 +19,7 @@ from archlint.records import dataclass, replace
 from archlint.system.elements import NONE, Component, Job, Network, Service, stated
 
 REMOVE_INSTANCES = RecoveryStep(
-    "remove its failing instances from the load balancer", "", NO_COST, "add them back", ON_CALL
+    "remove its failing instances from the load balancer", command="", cost=NO_COST, undo="add them back", by=ON_CALL
 )
 
 
@@ -41,10 +41,12 @@ class Recovery:
 
 
 def recovery_of(component: Component, commands: Commands, analyses: Analyses) -> Recovery:
+    """Return a component's recovery steps, grouped by purpose."""
     owner = owner_of(component, analyses)
     rollback = tuple(_rollback_step(component, commands))
     platform = tuple(_platform_steps(component, commands, owner))
     failover = tuple(dict.fromkeys(failover_steps(component, commands, analyses, owner)))
+    # Platform steps start with diagnosis. The last one is the repair, such as a restart or a ticket.
     in_place = (*rollback, *platform[-1:])
     return Recovery(
         first=failover if prefers_failover(component) else in_place,
@@ -69,7 +71,9 @@ def pause_steps(unhandled: Iterable[Unhandled], lost: Container[str]) -> Iterato
         is_retried = any(deadline.limit == "deliveries" for deadline in messages.deadlines)
         if is_retried and messages.consumer not in lost:
             do = f"pause '{messages.consumer}' so that messages stay in '{messages.topic}'"
-            yield RecoveryStep(do, "", "processing is delayed", f"resume '{messages.consumer}'", ON_CALL)
+            yield RecoveryStep(
+                do, command="", cost="processing is delayed", undo=f"resume '{messages.consumer}'", by=ON_CALL
+            )
 
 
 def switch_steps(component: Component) -> Iterator[RecoveryStep]:
@@ -80,7 +84,11 @@ def switch_steps(component: Component) -> Iterator[RecoveryStep]:
                 fallback = "its fallback" if target is None else f"'{target.label}'"
                 do = f"if it is down, switch '{call.caller.label}' to {fallback}"
                 yield RecoveryStep(
-                    do, "", "requests fail until you switch", f"switch back to '{component.label}'", ON_CALL
+                    do,
+                    command="",
+                    cost="requests fail until you switch",
+                    undo=f"switch back to '{component.label}'",
+                    by=ON_CALL,
                 )
 
 
@@ -88,18 +96,21 @@ def _rollback_step(component: Component, commands: Commands) -> Iterator[Recover
     """Yield the step to roll back a service's last deploy, unless no rollback is possible."""
     changes = component.system.manifest.changes
     release = next((spec for name, spec in changes.items() if name.lower() in ("code", "release", "releases")), None)
-    if (
-        not isinstance(component, Service)
-        or is_platform(component)
-        or (release is not None and release.rollback == NONE)
-    ):
+    if not isinstance(component, Service) or is_platform(component):
         return
-    duration = (
-        "" if release is None or release.restore is None else f", and it takes about {show(release.restore, 's')}"
-    )
+    if release is not None and release.rollback == NONE:
+        return
+    duration = ""
+    if release is not None and release.restore is not None:
+        duration = f", and it takes about {show(release.restore, 's')}"
     do = "if the problem started with a deploy, roll back (unless someone already has)"
     step = RecoveryStep(
-        do, "", f"you lose the new features{duration}", "redeploy the new version", ON_CALL, kind="rollback"
+        do,
+        command="",
+        cost=f"you lose the new features{duration}",
+        undo="redeploy the new version",
+        by=ON_CALL,
+        kind="rollback",
     )
     afterwards = "revert or fix the change in the repository, or the next deploy brings it back"
     yield with_command(commands, replace(step, afterwards=afterwards), "rollback")
@@ -112,13 +123,23 @@ def _platform_steps(component: Component, commands: Commands, owner: str) -> Ite
     elif isinstance(component, Job):
         do = "if its last run failed and no run is active, rerun the job"
         step = RecoveryStep(
-            do, "", "any work that the failed run completed is repeated", "stop the new run", owner, known=True
+            do,
+            command="",
+            cost="any work that the failed run completed is repeated",
+            undo="stop the new run",
+            by=owner,
+            known=True,
         )
         has_no_cronjob = commands.platform == "kubernetes" and not (component.spec.every or component.spec.at)
         yield step if has_no_cronjob else with_command(commands, step, "run")
     else:
         step = RecoveryStep(
-            "if an instance hangs or crashes, check its logs", "", NO_COST, NOT_NEEDED, ON_CALL, known=True
+            "if an instance hangs or crashes, check its logs",
+            command="",
+            cost=NO_COST,
+            undo=NOT_NEEDED,
+            by=ON_CALL,
+            known=True,
         )
         yield with_command(commands, replace(step, kind=LOGS), "logs")
         yield from _restart_step(component, commands, owner)
@@ -130,7 +151,7 @@ def provider_step(component: Component) -> RecoveryStep:
     technology = known_technology(runner_of(component))
     provider = stated(component.spec, "provider") or (technology.name if technology else "provider's")
     do = f"if it is failing or slow, check the {provider} status page, then open a ticket"
-    return RecoveryStep(do, "", NO_COST, NOT_NEEDED, ON_CALL, known=True)
+    return RecoveryStep(do, command="", cost=NO_COST, undo=NOT_NEEDED, by=ON_CALL, known=True)
 
 
 def _restart_step(component: Component, commands: Commands, owner: str) -> Iterator[RecoveryStep]:
@@ -141,14 +162,18 @@ def _restart_step(component: Component, commands: Commands, owner: str) -> Itera
     if isinstance(component, Network) or (isinstance(component, Service) and not component.spec.stateful):
         do = "if an instance hangs or has stopped, and its dependencies are healthy, restart only that instance"
         yield with_command(
-            commands, RecoveryStep(do, "", "its in-flight work fails", NOT_NEEDED, ON_CALL, known=True), "restart"
+            commands,
+            RecoveryStep(do, command="", cost="its in-flight work fails", undo=NOT_NEEDED, by=ON_CALL, known=True),
+            "restart",
         )
         return
     do = "if a node has stopped, restart only that node"
     if must_keep_data(component):
         do += ", keeping its disk"
-    step = RecoveryStep(do, "", "it is slow until its cache is warm", NOT_NEEDED, owner, known=True)
-    # A platform may replace the instance, and its disk with it.
+    step = RecoveryStep(
+        do, command="", cost="it is slow until its cache is warm", undo=NOT_NEEDED, by=owner, known=True
+    )
+    # A restart may replace the instance and its disk, so give the command only if that can't lose data.
     if keeps_disk or not must_keep_data(component):
         yield with_command(commands, step, "restart")
     else:
@@ -168,8 +193,13 @@ def _full_restart_step(component: Component, owner: str) -> Iterator[RecoverySte
     do = "if it stays down and nothing has taken over, start its stopped nodes"
     if stated(component.spec, "disk.persistent") is False:
         yield RecoveryStep(
-            do, "", "it may start empty, because its disk isn't persistent", NOT_NEEDED, owner, known=True
+            do,
+            command="",
+            cost="it may start empty, because its disk isn't persistent",
+            undo=NOT_NEEDED,
+            by=owner,
+            known=True,
         )
     else:
         disks = ", keeping their disks" if must_keep_data(component) else ""
-        yield RecoveryStep(do + disks, "", NO_COST, NOT_NEEDED, owner, known=True)
+        yield RecoveryStep(do + disks, command="", cost=NO_COST, undo=NOT_NEEDED, by=owner, known=True)

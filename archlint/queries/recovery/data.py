@@ -22,7 +22,7 @@ def data_steps(component: Component, commands: Commands, owner: str) -> Iterator
     """Yield the steps to rebuild a store from its source, and to restore its backup."""
     if has_a_source(component):
         do = "if data is corrupted or lost and its source is healthy, rebuild it from the source as a new copy"
-        yield RecoveryStep(do, "", "the rebuild adds load to the source", _BACK_TO_OLD_COPY, owner)
+        yield RecoveryStep(do, command="", cost="the rebuild adds load to the source", undo=_BACK_TO_OLD_COPY, by=owner)
     yield from _restore_step(component, commands, owner)
 
 
@@ -37,7 +37,7 @@ def relocation_step(component: Component, place: str, owner: str, *, has_nodes_l
     """Return the step to run a component outside the lost zones or hosts that `place` names."""
     if not must_keep_data(component):
         cost = "it starts empty" if isinstance(component, Cache) else NO_COST
-        return RecoveryStep(f"start it outside {place}", "", cost, NOT_NEEDED, ON_CALL)
+        return RecoveryStep(f"start it outside {place}", command="", cost=cost, undo=NOT_NEEDED, by=ON_CALL)
     fence = "keep its nodes there stopped" if offers(component, "shell") else "stop all writers"
     if has_nodes_left:
         action = "back up the remaining ones. Then follow its disaster recovery procedure to run on those alone"
@@ -45,7 +45,7 @@ def relocation_step(component: Component, place: str, owner: str, *, has_nodes_l
     else:
         action, cost = _replacement(component)
     do = f"if {place} won't be back soon, {fence} and {action}. Don't delete the old data"
-    return RecoveryStep(do, "", cost, _BACK_TO_OLD_COPY, owner)
+    return RecoveryStep(do, command="", cost=cost, undo=_BACK_TO_OLD_COPY, by=owner)
 
 
 def _replacement(component: Component) -> tuple[str, str]:
@@ -74,23 +74,29 @@ def _restore_step(component: Component, commands: Commands, owner: str) -> Itera
     if _backup(component) in (None, NONE):
         return
     point_in_time = stated(component.spec, "backup.point_in_time")
-    every = stated(component.spec, "backup.every")
-    gap = next((gap for gap in (point_in_time, every) if isinstance(gap, float | int)), None)
-    cost = "you lose all writes since the backup"
-    if gap is not None:
-        cost = f"you lose all writes since the damage, and up to {show(gap, 's')} before it"
+    cost = _writes_lost_by_restore(component)
     do = "if data is corrupted or lost, stop all writers and restore the backup to a new copy"
-    step = RecoveryStep(do, "", _with_restore_time(component, cost), _BACK_TO_OLD_COPY, owner)
+    step = RecoveryStep(do, command="", cost=_with_restore_time(component, cost), undo=_BACK_TO_OLD_COPY, by=owner)
     is_configured = isinstance(component, Datastore) and configured_backup(component) not in (None, NONE)
     command = None
     # An unset `point_in_time` is enough if the store's settings configure backups.
-    if point_in_time != NONE and (point_in_time is not None or is_configured):
+    has_point_in_time = is_configured if point_in_time is None else point_in_time != NONE
+    if has_point_in_time:
         command = commands.fitting("restore")
         step = with_command(commands, step, "restore")
     elif point_in_time is None and commands.knows("restore"):
         step = replace(step, needs="`backup.point_in_time`")
     work = _work_after_restore(component, commands.not_restored(command))
     yield replace(step, afterwards=step.afterwards or work)
+
+
+def _writes_lost_by_restore(component: Component) -> str:
+    """Return which writes a restore loses, with the time between restore points if it is declared."""
+    intervals = stated(component.spec, "backup.point_in_time"), stated(component.spec, "backup.every")
+    for seconds in intervals:
+        if isinstance(seconds, float | int):
+            return f"you lose all writes since the damage, and up to {show(seconds, 's')} before it"
+    return "you lose all writes since the backup"
 
 
 def _work_after_restore(store: Component, lost: list[str]) -> str:

@@ -39,6 +39,7 @@ def failover_steps(component: Component, commands: Commands, analyses: Analyses,
     if not declares_failover(component) and not _has_primary_and_standby(component):
         return
     automatic = is_automatic(component)
+    # With two failovers, the one within a region is automatic even if the wider one is manual.
     if automatic or has_two_failovers(component):
         yield wait_step(component, commands)
     if not automatic:
@@ -59,12 +60,12 @@ def prefers_failover(component: Component) -> bool:
     return _has_primary_and_standby(component) and bool(serves_from_memory or is_automatic(component))
 
 
-def _has_equal_nodes(component: Component) -> bool:
+def _has_no_single_primary(component: Component) -> bool:
     """Return whether no single node takes all of the component's writes."""
     return any(behaves(component, behaviour) for behaviour in _WITHOUT_A_PRIMARY)
 
 
-def _has_hidden_nodes(component: Component) -> bool:
+def _has_provider_managed_nodes(component: Component) -> bool:
     """Return whether the provider manages the nodes, so the team can't stop them."""
     return not isinstance(component, Service) and not offers(component, "stop")
 
@@ -81,36 +82,45 @@ def can_promote_any_node(component: Component) -> bool:
     copies = redundancy(component)
     if not isinstance(copies, Known) or not copies.value.needs_promotion:
         return False
-    return copies.value.needed == 1 or shortfall_of_nodes(component) is not None
+    if copies.value.needed == 1:
+        return True
+    # With a shortfall, the technology or a setting keeps the other nodes from replacing a lost one by themselves.
+    return shortfall_of_nodes(component) is not None
 
 
 def wait_step(component: Component, commands: Commands) -> RecoveryStep:
     """Return the step to wait for an automatic failover."""
     time = node_failover_time(component)
     wait = "wait" if time is None else f"wait {show(time.seconds, 's')}"
-    if _has_hidden_nodes(component):
+    if _has_provider_managed_nodes(component):
         do = f"if part of it fails, {wait} for the provider to fail over"
-        return RecoveryStep(do, "", "some requests fail until then", NOT_NEEDED, ON_CALL)
+        return RecoveryStep(do, command="", cost="some requests fail until then", undo=NOT_NEEDED, by=ON_CALL)
     if isinstance(component, Service | Network):
         do = f"if its active instances fail, {wait} for {_standby_name(component)} to take over"
-        return RecoveryStep(do, "", "nothing is processed until then", NOT_NEEDED, ON_CALL)
-    lost = "a node" if _has_equal_nodes(component) else "its primary"
+        return RecoveryStep(do, command="", cost="nothing is processed until then", undo=NOT_NEEDED, by=ON_CALL)
+    lost = "a node" if _has_no_single_primary(component) else "its primary"
     do = f"if {lost} is lost, {wait} for automatic failover, then confirm that it worked"
-    return with_command(commands, RecoveryStep(do, "", "writes fail until then", NOT_NEEDED, ON_CALL), "role")
+    return with_command(
+        commands, RecoveryStep(do, command="", cost="writes fail until then", undo=NOT_NEEDED, by=ON_CALL), "role"
+    )
 
 
 def manual_failover_steps(
     component: Component, commands: Commands, analyses: Analyses, owner: str
 ) -> Iterator[RecoveryStep]:
-    """Yield the steps to choose a standby and switch to it, with what that costs."""
-    if _has_hidden_nodes(component):
+    """Yield the steps to choose a standby and switch to it.
+
+    They get commands only for a declared failover that the team performs itself, and not for a service or network.
+    Otherwise `needs` may say what the manifest lacks for a command.
+    """
+    if _has_provider_managed_nodes(component):
         yield from _provider_failover_steps(component, commands, analyses, owner)
         return
     promote = _takeover_step(component, analyses, owner)
     automatic = is_automatic(component)
     if isinstance(component, Service | Network):
         yield promote
-    elif automatic is None or _is_left_to_others(component) or not declares_failover(component):
+    elif automatic is None or _needs_controller_or_other_technology(component) or not declares_failover(component):
         field_would_help = automatic is None and commands.knows("failover")
         yield replace(promote, needs="`failover.automatic`") if field_would_help else promote
     elif _has_no_standby(component):
@@ -118,7 +128,7 @@ def manual_failover_steps(
     else:
         do = "if its primary is lost, find the most up-to-date standby"
         find_standby = with_command(
-            commands, RecoveryStep(do, "", NO_COST, NOT_NEEDED, ON_CALL, known=True), "position"
+            commands, RecoveryStep(do, command="", cost=NO_COST, undo=NOT_NEEDED, by=ON_CALL, known=True), "position"
         )
         if find_standby.command:
             yield find_standby
@@ -136,14 +146,20 @@ def _takeover_step(component: Component, analyses: Analyses, owner: str, conditi
     """Return the step to stop whatever still writes, and then switch to the standby."""
     if isinstance(component, Service | Network):
         do = f"if its active instances fail{condition}, stop them, then switch to {_standby_name(component)}"
-        return RecoveryStep(do, "", "nothing is processed until then", NOT_NEEDED, ON_CALL)
+        return RecoveryStep(do, command="", cost="nothing is processed until then", undo=NOT_NEEDED, by=ON_CALL)
     # Always state the cost of a manual failover: two leaders lose more than the wait does.
     cost = _cost_of_takeover(component, analyses)
-    if _has_equal_nodes(component):
+    if _has_no_single_primary(component):
         standby = _standby_name(component, "its healthy nodes")
         do = f"if it stays down{condition}, stop all writers, then switch to {standby}"
         return RecoveryStep(
-            do, "", cost, "switch back once both are in sync", owner, kind="failover", afterwards=_KEEP_SWITCH
+            do,
+            command="",
+            cost=cost,
+            undo="switch back once both are in sync",
+            by=owner,
+            kind="failover",
+            afterwards=_KEEP_SWITCH,
         )
     lost = "all its nodes in the region are" if has_two_failovers(component) else "its primary is"
     # A provider may be unable to stop a primary that it has lost.
@@ -152,7 +168,7 @@ def _takeover_step(component: Component, analyses: Analyses, owner: str, conditi
     do = f"if {lost} lost{condition}, {fence}, then promote {standby}"
     undo = "rebuild the old primary as a standby, then fail back"
     afterwards = _KEEP_PROMOTION if offers(component, "shell") else _KEEP_SWITCH
-    return RecoveryStep(do, "", cost, undo, owner, kind="failover", afterwards=afterwards)
+    return RecoveryStep(do, command="", cost=cost, undo=undo, by=owner, kind="failover", afterwards=afterwards)
 
 
 def _standby_name(component: Component, unnamed: str = "a standby") -> str:
@@ -172,16 +188,22 @@ def _provider_failover_steps(
     do = f"if it stays down, stop all writers, then switch to {other}"
     back = "switch back once both are in sync"
     step = RecoveryStep(
-        do, "", _cost_of_takeover(component, analyses), back, owner, kind="failover", afterwards=_KEEP_SWITCH
+        do,
+        command="",
+        cost=_cost_of_takeover(component, analyses),
+        undo=back,
+        by=owner,
+        kind="failover",
+        afterwards=_KEEP_SWITCH,
     )
-    yield step if _is_left_to_others(component) else with_command(commands, step, "failover")
+    yield step if _needs_controller_or_other_technology(component) else with_command(commands, step, "failover")
 
 
 def _has_no_standby(component: Component) -> bool:
     return stated(component.spec, "nodes") == 1 and not fails_over_elsewhere(component)
 
 
-def _is_left_to_others(component: Component) -> bool:
+def _needs_controller_or_other_technology(component: Component) -> bool:
     """Return whether a controller promotes the standby, or another technology takes over."""
     standby = component.system.components.get(stated(component.spec, "failover.to"), component)
     runtimes = running(component), running(standby)
@@ -194,8 +216,11 @@ def _cost_of_takeover(component: Component, analyses: Analyses) -> str:
     # The time of an automatic failover says nothing about a manual one.
     time = None if stated(component.spec, "failover.automatic") else failover_time(component)
     lag = seconds_lost_in_failover(component, analyses.geography)
-    cost = "recent writes may be lost" if lag is None else "no acknowledged write is lost"
-    if lag:
+    if lag is None:
+        cost = "recent writes may be lost"
+    elif not lag:
+        cost = "no acknowledged write is lost"
+    else:
         writes = analyses.load.writes(component)
         count = f" ({show(writes.value * lag)} at peak)" if isinstance(writes, Known) and writes.value else ""
         cost = f"the last {show(lag, 's')} of writes{count} may be lost"

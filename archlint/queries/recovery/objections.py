@@ -19,7 +19,9 @@ def objection_to(step: RecoveryStep, findings: Iterable[ReportedFinding]) -> str
     """Return the warning against a step if one of its component's findings forbids it, or None."""
     codes, warning = FORBIDDEN.get(step.kind, ((), ""))
     for finding in findings:
-        # A failover that loses writes is forbidden only where the manifest allows no data loss.
-        if finding.code in codes and (finding.severity == ERROR or step.kind == "rollback"):
+        if finding.code not in codes:
+            continue
+        # Any such finding forbids a rollback. A failover needs an error, which means that no data loss is allowed.
+        if finding.severity == ERROR or step.kind == "rollback":
             return f"{warning}. {finding.message} ({finding.code})"
     return None

@@ -31,125 +31,148 @@ def outage_steps(
     analyses: Analyses, course: Timeline, causes: Iterable[Component]
 ) -> dict[Component, list[RecoveryStep]]:
     """Return the steps for each affected component, starting with the `causes` that keep flows down."""
-    end = course.lasting
-    repairs = [event for event in course.events if _needs_attention(event, end)]
-    # If a component has several events, a manual one is kept only if it has no other kind.
-    events = {event.component: event for event in sorted(repairs, key=lambda event: event.automatic is not False)}
-    needed = [cause if cause in events else cause.host for cause in _direct_causes(analyses, end, causes)]
-    stopped = () if end.loss.slow else end.loss.components
-    with_recovery_action = [
-        *(store for store in end.answers.down_with_domains if _has_lost_its_controller(store, end)),
-        *events,
-        *(store for store in stopped if declares_failover(store) and not isinstance(store, Service)),
-    ]
-    steps = {
-        part: _steps_for(part, events.get(part), analyses, end)
-        for part in dict.fromkeys((*needed, *with_recovery_action))
-    }
-    return {part: selected for part, selected in steps.items() if selected}
+    outage = course.lasting
+    events = _events_needing_attention(course)
+    # A cause without its own failover or removal is repaired through its host.
+    components = [cause if cause in events else cause.host for cause in _direct_causes(analyses, outage, causes)]
+    components += [store for store in outage.answers.down_with_domains if _has_lost_its_controller(store, outage)]
+    components += events.keys()
+    stopped = () if outage.loss.slow else outage.loss.components
+    components += [store for store in stopped if declares_failover(store) and not isinstance(store, Service)]
+
+    steps_by_component = {}
+    for component in dict.fromkeys(components):
+        if steps := _steps_for(component, events.get(component), analyses, outage):
+            steps_by_component[component] = steps
+    return steps_by_component
+
+
+def _events_needing_attention(timeline: Timeline) -> dict[Component, Event]:
+    """Return one event per component that someone must perform or watch. A manual one is the last choice."""
+    events = [event for event in timeline.events if _needs_attention(event, timeline.lasting)]
+    manual_first = sorted(events, key=lambda event: event.automatic is not False)
+    return {event.component: event for event in manual_first}  # later events overwrite earlier ones
 
 
 def has_runbook(component: Component) -> bool:
+    """Return whether the component belongs to one of our own systems, and not to another team's."""
     return not isinstance(component, Outside) and not component.system.is_other
 
 
-def _direct_causes(analyses: Analyses, end: Cascade, causes: Iterable[Component]) -> list[Component]:
+def _direct_causes(analyses: Analyses, outage: Cascade, causes: Iterable[Component]) -> list[Component]:
     """Return the causes that fail requests directly, and not only by overloading or blocking other components."""
-    if end.loss.slow:
+    if outage.loss.slow:
         return []
     direct = list(causes)
-    if direct and end.failed:
-        before_overload = cascade(analyses.outages, end.loss, follow=False)
+    if direct and outage.failed:
+        # Other components failed as a result, so simulate the loss again without that cascade.
+        before_overload = cascade(analyses.outages, outage.loss, follow=False)
         direct = [cause for cause in direct if is_missed(before_overload, cause)]
     # An empty cache is of no use until its store is back.
     return sorted(direct, key=lambda cause: isinstance(cause, Cache) and cause.backed_by in direct)
 
 
-def _needs_attention(event: Event, end: Cascade) -> bool:
+def _needs_attention(event: Event, outage: Cascade) -> bool:
     """Return whether someone has to perform or watch a failover, or to remove failed instances."""
     if event.kind == "removal":
-        if event.automatic is None:  # unknown
-            return not end.loss.domains
+        if event.automatic is None:
+            # If unknown, removal counts as manual for single instances, but not for a whole host, zone or region.
+            return not outage.loss.domains
         return not event.automatic
-    return event.kind == "failover" and not _has_lost_its_standbys(event.component, end)
+    return event.kind == "failover" and not _has_lost_its_standbys(event.component, outage)
 
 
-def _has_lost_its_standbys(component: Component, end: Cascade) -> bool:
+def _has_lost_its_standbys(component: Component, outage: Cascade) -> bool:
     standbys = failover_targets(component)
-    return bool(standbys) and all(map(end.answers.is_down, (component, *standbys)))
+    return bool(standbys) and all(map(outage.answers.is_down, (component, *standbys)))
 
 
-def _has_lost_its_controller(component: Component, end: Cascade) -> bool:
-    return any(map(end.answers.is_down, failover_controllers(component)))
+def _has_lost_its_controller(component: Component, outage: Cascade) -> bool:
+    return any(map(outage.answers.is_down, failover_controllers(component)))
 
 
-def _steps_for(component: Component, event: Event | None, analyses: Analyses, end: Cascade) -> list[RecoveryStep]:
+def _steps_for(component: Component, event: Event | None, analyses: Analyses, outage: Cascade) -> list[RecoveryStep]:
     """Return the steps of one component that fit the way in which it failed."""
     if not has_runbook(component):
-        return [RecoveryStep("escalate to the team that runs it", "", NO_COST, NOT_NEEDED, ON_CALL)]
+        return [
+            RecoveryStep("escalate to the team that runs it", command="", cost=NO_COST, undo=NOT_NEEDED, by=ON_CALL)
+        ]
     commands = Commands(component, analyses.knowledge)
     if event is not None and event.automatic:
         return [wait_step(component, commands)]
     recovery = recovery_of(component, commands, analyses)
     if event is None:
-        steps = _after_domain_loss(component, recovery, analyses, end) or _after_failure(component, recovery, end)
+        steps = _after_domain_loss(component, recovery, analyses, outage) or _after_failure(component, recovery, outage)
         steps = [*switch_steps(component), *steps]
     elif event.kind == "removal":
-        steps = _after_instance_loss(component, recovery, end)
+        steps = _after_instance_loss(component, recovery, outage)
     else:
-        steps = _takeover_steps(component, recovery, analyses, end)
+        steps = _takeover_steps(component, recovery, analyses, outage)
     # Reading the logs is listed only if there is no other step.
     return [step for step in dict.fromkeys(steps) if step.kind != LOGS] or steps
 
 
-def _after_instance_loss(component: Component, recovery: Recovery, end: Cascade) -> list[RecoveryStep]:
+def _after_instance_loss(component: Component, recovery: Recovery, outage: Cascade) -> list[RecoveryStep]:
     """Return the steps for failed instances that still get requests."""
-    if end.loss.domains:  # instances that are lost with a domain cannot be restarted
+    if outage.loss.domains:  # instances that are lost with a domain cannot be restarted
         return [REMOVE_INSTANCES]
     return [REMOVE_INSTANCES, *recovery.platform] if offers(component, "stop") else []
 
 
-def _takeover_steps(component: Component, recovery: Recovery, analyses: Analyses, end: Cascade) -> list[RecoveryStep]:
+def _takeover_steps(
+    component: Component, recovery: Recovery, analyses: Analyses, outage: Cascade
+) -> list[RecoveryStep]:
     """Return the steps for a component that has a standby left, but isn't known to fail over automatically."""
-    if recovery.without_controller and _has_lost_its_controller(component, end):
+    if recovery.without_controller and _has_lost_its_controller(component, outage):
         return [*recovery.without_controller]
     commands = Commands(component, analyses.knowledge)
     manual = manual_failover_steps(component, commands, analyses, owner_of(component, analyses))
-    return [*manual] if end.loss.domains else [*recovery.first, *manual]
+    if outage.loss.domains:  # nodes that are lost with their host, zone or region can't be restarted
+        return [*manual]
+    return [*recovery.first, *manual]
 
 
-def _after_failure(component: Component, recovery: Recovery, end: Cascade) -> list[RecoveryStep]:
+def _after_failure(component: Component, recovery: Recovery, outage: Cascade) -> list[RecoveryStep]:
     """Return the steps for a component that is down while its hosts are up, the least harmful first."""
     first = recovery.first
-    if _has_lost_its_standbys(component, end):
+    if _has_lost_its_standbys(component, outage):
         first = ()
-    elif _has_lost_its_controller(component, end):
+    elif _has_lost_its_controller(component, outage):
         first = recovery.without_controller or first
-    elif component in dict(end.loss.instances) and is_automatic(component):
+    elif component in dict(outage.loss.instances) and is_automatic(component):
         first = ()  # too few nodes are left to fail over
     # If a repair in place comes first, a failover is the fallback.
-    unplanned = recovery.failover if first == recovery.in_place else ()
+    fallback = recovery.failover if first == recovery.in_place else ()
     # A provider's outage is no reason to restore data.
-    data = recovery.data if offers(component, "stop") else ()
-    return [*first, *recovery.in_place, *unplanned, *recovery.full_restart, *data]
+    restore_steps = recovery.data if offers(component, "stop") else ()
+    return [*first, *recovery.in_place, *fallback, *recovery.full_restart, *restore_steps]
 
 
 def _after_domain_loss(
-    component: Component, recovery: Recovery, analyses: Analyses, end: Cascade
+    component: Component, recovery: Recovery, analyses: Analyses, outage: Cascade
 ) -> list[RecoveryStep]:
     """Return the steps for a component that is down with a host, zone or region; none if it failed by itself."""
-    shares = analyses.outages.losses.shares(component)
-    lost = [domain for domain in shares if domain in end.loss.domains]
+    share_by_domain = analyses.outages.losses.shares(component)
+    lost = [domain for domain in share_by_domain if domain in outage.loss.domains]
     if not lost:
         return []
-    has_other_domain = any(domain.kind == lost[0].kind and domain not in lost for domain in shares)
-    has_nodes_left = has_other_domain and not any(shares[domain].whole for domain in lost)
+    has_other_domain = any(domain.kind == lost[0].kind and domain not in lost for domain in share_by_domain)
+    has_nodes_left = has_other_domain and not any(share_by_domain[domain].whole for domain in lost)
     is_manual = can_promote_any_node(component) and not is_automatic(component)
-    if has_nodes_left and (is_manual or _has_lost_its_controller(component, end)):
-        return _takeover_steps(component, recovery, analyses, end)
-    place = listed([domain.quoted_label for domain in lost])
+    if has_nodes_left and (is_manual or _has_lost_its_controller(component, outage)):
+        return _takeover_steps(component, recovery, analyses, outage)
+    return _relocation_steps(
+        component, listed([domain.quoted_label for domain in lost]), analyses, has_nodes_left=has_nodes_left
+    )
+
+
+def _relocation_steps(
+    component: Component, place: str, analyses: Analyses, *, has_nodes_left: bool
+) -> list[RecoveryStep]:
+    """Return the steps to run a component outside a lost `place`: move it, ask its provider, or both."""
     relocation = relocation_step(component, place, owner_of(component, analyses), has_nodes_left=has_nodes_left)
-    if isinstance(component, Service | Job) or offers(component, "shell"):
+    is_run_by_team = isinstance(component, Service | Job) or offers(component, "shell")
+    if is_run_by_team:
         return [relocation]
     # Only the provider can repair a cluster from its remaining nodes.
     if has_nodes_left or not offers(component, "stop"):

@@ -31,11 +31,9 @@ def most_instances(service: Service) -> int | None:
     That is the autoscaling maximum, or 1.5 times today's count, limited by connections and partitions.
     """
     size = greatest(service)
-    if (
-        not isinstance(size, Known)
-        or service.spec.stateful
-        or stated(service.spec, "scheduling.spread") == "every-host"
-    ):
+    if not isinstance(size, Known) or service.spec.stateful:
+        return None
+    if stated(service.spec, "scheduling.spread") == "every-host":  # the number of hosts decides
         return None
     if size.value == 1:  # it may be a singleton by design
         return None
@@ -86,14 +84,18 @@ def _cold_cache_warning(component: Component, analyses: Analyses) -> Iterator[Ru
 
 def _restart_warnings(component: Component) -> Iterator[RunbookLine]:
     """Yield warnings against restarts that cannot start, lose data, or disturb a failover."""
-    needed = [needs[0].label for needs in map(needed_to_start, component.outgoing) if len(needs) == 1]
-    if needed:
+    startup_dependencies = [
+        alternatives[0].label for alternatives in map(needed_to_start, component.outgoing) if len(alternatives) == 1
+    ]
+    if startup_dependencies:
         verb = "restart" if offers(component, "stop") else "deploy"
-        yield RunbookLine(f"Do not {verb} it while {listed_names(needed, 'or')} is down, because it won't start.")
-    starting = [edge.source.label for edge in component.incoming if needed_to_start(edge) == (component,)]
-    if starting:
         yield RunbookLine(
-            f"Do not restart or deploy {listed_names(starting, 'or')} during the outage: startup will fail."
+            f"Do not {verb} it while {listed_names(startup_dependencies, 'or')} is down, because it won't start."
+        )
+    startup_dependents = [edge.source.label for edge in component.incoming if needed_to_start(edge) == (component,)]
+    if startup_dependents:
+        yield RunbookLine(
+            f"Do not restart or deploy {listed_names(startup_dependents, 'or')} during the outage: startup will fail."
         )
     if not offers(component, "stop"):
         return
@@ -123,7 +125,8 @@ def _connection_warnings(component: Component) -> Iterator[RunbookLine]:
     for room in connection_rooms(component):
         reason = f"each opens {show(room.size, 'connections')} to '{room.store.label}', which allows {room.accepted}"
         count = fewest(component)
-        if room.instances <= (count.value if isinstance(count, Known) else 0):
+        current_instances = count.value if isinstance(count, Known) else 0
+        if room.instances <= current_instances:
             yield RunbookLine(f"Do not add instances: {reason} across all clients.")
         else:
             yield RunbookLine(f"Do not run more than {room.instances} instances: {reason}.")

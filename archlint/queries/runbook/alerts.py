@@ -39,12 +39,13 @@ def alert_rules(pages: Sequence[RunbookPage], analyses: Analyses, mapping: Metri
             Alert(_alert_name(page, words), query, DOWN_FOR, severity, summary, {})
             for words, query, summary in _loss_alerts(series, analyses, is_entry=component in entries)
         )
-        # A logical store is watched with its server.
-        unmeasured = (
-            () if server_of(component) else _missing_metrics_alert(page, series, unmeasured_for(component, analyses))
-        )
-        alerts = (*losses, *_diagnosis_alerts(page), *unmeasured)
-        groups.append(RuleGroup(f"component {page.name}", page.name, analyses.ownership.on_call(component), alerts))
+        # A database on a shared server has no metrics of its own to miss.
+        is_on_shared_server = bool(server_of(component))
+        alerts = [*losses, *_diagnosis_alerts(page)]
+        if not is_on_shared_server:
+            alerts += _missing_metrics_alert(page, series, lasts=unmeasured_for(component, analyses))
+        team = analyses.ownership.on_call(component)
+        groups.append(RuleGroup(f"component {page.name}", page.name, team, tuple(alerts)))
     return groups
 
 
@@ -54,8 +55,12 @@ def _loss_alerts(series: Series, analyses: Analyses, *, is_entry: bool) -> Itera
     name = series.component.label
     if scales_to_zero(component, analyses):
         return
-    if answers := series.answers():
-        yield ANSWERS, f"({first_of(answers)}) < 1", f"a node of '{name}' isn't responding, or its exporter is down"
+    if node_up_queries := series.answers():
+        yield (
+            ANSWERS,
+            f"({first_of(node_up_queries)}) < 1",
+            f"a node of '{name}' isn't responding, or its exporter is down",
+        )
     elif isinstance(component, Service | Network) and not is_entry:
         query = down_query(series, analyses, series.named("was-seen"))
         yield "is down", query, f"'{name}' has no ready instances, or has stopped reporting metrics"
@@ -82,8 +87,8 @@ def _diagnosis_alerts(page: RunbookPage) -> Iterator[Alert]:
 def _missing_metrics_alert(page: RunbookPage, series: Series, lasts: str) -> Iterator[Alert]:
     """Yield an alert that fires if a page's queries have no data, which would look like a healthy component.
 
-    Each query of the usual metrics must have data. If a page has none of these, one of the others must. An exporter
-    counts as measured as long as it delivers its series.
+    Every required query must have data. If all are optional, one is enough. If the component is itself an exporter, the
+    alert stays silent while its exported metrics arrive.
     """
     required = [diagnostic for diagnostic in page.diagnostics if not diagnostic.is_optional]
     if required:

@@ -41,7 +41,11 @@ _NOT_FOLLOWED = "Cascading failures weren't analysed, because the system is larg
 
 
 def impact_of_losing(component: Component, analyses: Analyses, *, followed: bool) -> Impact:
-    """Return the answer of `archlint impact` for a lost component. Without `followed`, only the flows that need it."""
+    """Return the impact of losing a component.
+
+    With `followed`, simulate cascading failures. Otherwise report only the flows that need it and the messages that it
+    leaves unprocessed.
+    """
     if followed:
         return impact_of(analyses, Loss(components=(component,)))
     hits = analyses.single_failures.hits(component)
@@ -85,6 +89,7 @@ def user_symptoms(lost: Impact) -> tuple[str, ...]:
     """Return what users notice of a loss, such as "checkout fails"."""
     noticed = {flow.flow: NOTICED[flow.state] for flow in lost.flows if flow.state in NOTICED}
     at_risk = {flow.flow for flow in lost.flows if flow.state == "at risk"}
+    # A flow that is only at risk fails for certain once its protection, such as a cached response, expires.
     for stage in lost.timeline:
         if stage.by != "expiry":
             continue
@@ -136,7 +141,8 @@ def _failure_text(hit: AffectedFlow) -> str:
     rate = f" ({show(hit.rate * share, '/s')} at peak)" if hit.rate else ""
     if hit.state == "down":
         return f"The '{hit.flow}' flow fails{rate}."
-    bound = "At least" if hit.risk else "Up to"
+    more_may_fail = bool(hit.risk)
+    bound = "At least" if more_may_fail else "Up to"
     return f"{bound} {show(share, 'fraction')} of '{hit.flow}' requests fail{rate}."
 
 
@@ -147,11 +153,13 @@ def _time_lines(lost: Impact) -> Iterator[RunbookLine]:
             changes = [f"'{flow.flow}' {NOTICED.get(flow.state, 'recovers')}" for flow in stage.flows]
             text = f"After {show(stage.after, 's')}, {listed(stage.events, most=2)}: {listed(changes, most=3)}."
             yield RunbookLine(text, answers="time")
-    lasting = {hit.flow: hit.budget_lasts for hit in lost.flows if hit.state in FAILING and hit.budget_lasts}
-    budgets = [(time, flow) for flow, time in lost.budgets_last.items() if flow in lasting]
-    if budgets:
-        seconds, name = min(budgets)
-        when = "" if seconds == lasting[name] else " at the worst failure rate"
+    seconds_at_final_rate = {
+        hit.flow: hit.budget_lasts for hit in lost.flows if hit.state in FAILING and hit.budget_lasts
+    }
+    at_worst_rate = [(time, flow) for flow, time in lost.budgets_last.items() if flow in seconds_at_final_rate]
+    if at_worst_rate:
+        seconds, name = min(at_worst_rate)
+        when = "" if seconds == seconds_at_final_rate[name] else " at the worst failure rate"
         yield RunbookLine(f"'{name}' uses up its error budget in {show(seconds, 's')}{when}.", answers="time")
 
 
@@ -190,6 +198,7 @@ def _caller_lines(component: Component) -> Iterator[RunbookLine]:
             ttl = stated(edge.source.spec, "ttl")
             until = f", for up to {show(ttl, 's')}" if isinstance(ttl, float | int) else ""
             yield RunbookLine(f"'{edge.source.label}' serves only cached entries{until}.")
+        # A dependent that has an alternative, or needs none, can still start.
         if edge.phase == "startup" and needed_to_start(edge) != (component,):
             continue
         if edge.phase in PHASES:
@@ -206,6 +215,7 @@ def _caller_lines(component: Component) -> Iterator[RunbookLine]:
         elif call.has_timeout:
             yield RunbookLine(f"Calls from '{caller}' time out after {show(given(call.timeout), 's')}.")
         elif call.timeout is not None:
+            # The manifest explicitly disables the timeout.
             yield RunbookLine(f"'{caller}' has no timeout, so its calls may hang forever.")
         else:
             yield RunbookLine(f"'{caller}' declares no timeout, so its calls may hang forever.")

@@ -53,7 +53,8 @@ class DiagnosticQuery:
         """Return whether the limit is a typical value, not one from the manifest or a plain "above 0" or "below 1"."""
         counts_things = self._unit in ("", "/s")
         means_any_or_none = counts_things and self.limit == (0 if self.is_above else 1)
-        return self.known and not means_any_or_none
+        is_from_manifest = not self.known
+        return not is_from_manifest and not means_any_or_none
 
 
 @dataclass(frozen=True, slots=True)

@@ -47,7 +47,7 @@ A cascade visits all these components.
 """
 MAX_COMPONENTS_FOR_HEADROOM = 100
 """With more components, the search of `headroom` takes longer than the page that someone waits for."""
-LIMITS = 4
+MAX_LIMIT_LINES = 4
 _ASSUMED = " (assumed load)"
 _KINDS = {"external": "external service"}
 _LIMITED_BY = {"external": "rate_limit", "job": "duration_max"}
@@ -59,7 +59,7 @@ _DECLARED_LIMITS = {
     "memory.size": "B",
     "duration_max": "s",
 }
-LEAST = 0.25
+MIN_SHOWN_USAGE = 0.25
 """The share of a limit below which its use is not worth a line."""
 _UNITS: Mapping[str, str] = {
     "bytes": "B", "seconds": "s", "per_second": "/s", "bytes_per_second": "B/s", "fraction": "fraction", "money": "",
@@ -71,16 +71,7 @@ def pages(
     analyses: Analyses, request: Request, mapping: MetricMapping, names: tuple[str, ...] = ()
 ) -> list[RunbookPage]:
     """Return the runbook pages of all components except clients and topics, or of `names`, in manifest order."""
-    drills: dict[Component, list[RunbookLine]] = {}
-    for row in rows(obligations(analyses), analyses.today):
-        component = row.obligation.at.component
-        if component is None:
-            continue
-        targets = row.obligation.at.targets if isinstance(row.obligation.at, Call) else ()
-        # Deduplication is the target's job, so that drill isn't on the caller's page.
-        tested = targets if row.obligation.trial.name == "duplicate-requests" else (component, *targets)
-        for part in tested:
-            drills.setdefault(part, []).append(_drill_line(row))
+    drills = _drills_by_component(analyses)
     components = [
         component
         for system in analyses.own_systems
@@ -102,6 +93,22 @@ def pages(
         for part in components
     ]
     return with_risks(without_risks, trials.findings(())) if without_risks else []
+
+
+def _drills_by_component(analyses: Analyses) -> dict[Component, list[RunbookLine]]:
+    """Return a line on each test that involves a component. A test of a call also involves its targets."""
+    drills: dict[Component, list[RunbookLine]] = {}
+    for row in rows(obligations(analyses), analyses.today):
+        element = row.obligation.at
+        component = element.component
+        if component is None:
+            continue
+        targets = element.targets if isinstance(element, Call) else ()
+        # Deduplication is the target's job, so that drill isn't on the caller's page.
+        tested = targets if row.obligation.trial.name == "duplicate-requests" else (component, *targets)
+        for part in tested:
+            drills.setdefault(part, []).append(_drill_line(row))
+    return drills
 
 
 def _limits_by_component(
@@ -136,8 +143,11 @@ def _impacts(components: list[Component], analyses: Analyses) -> dict[Component,
         groups.setdefault(analyses.among_related(component.system), []).append(component)
     impacts = {}
     for related, members in groups.items():
-        followed = len(members) * sum(len(system.components) for system in related.systems.values()) <= WORK
-        impacts.update({component: impact_of_losing(component, related, followed=followed) for component in members})
+        component_count = sum(len(system.components) for system in related.systems.values())
+        follows_cascades = len(members) * component_count <= WORK
+        impacts.update(
+            {component: impact_of_losing(component, related, followed=follows_cascades) for component in members}
+        )
     return impacts
 
 
@@ -200,14 +210,22 @@ def _page(
 def _limits(
     component: Component, analyses: Analyses, assumed: Analyses, limits: Sequence[CapacityLimit]
 ) -> tuple[RunbookLine, ...]:
-    """Return the lines on a component's limits, or else ask for one. `limits` are its rows in `headroom`."""
+    """Return a line on the usage of each of a component's limits, or else one that asks for a limit.
+
+    `limits` are its rows in `archlint headroom`. `assumed` is `analyses` with defaults for undeclared loads.
+    """
     question = RunbookLine("Set its limit to see the headroom", field=_LIMITED_BY.get(component.kind, "capacity"))
-    lines = [_usage_line(component, limit) for limit in limits[:LIMITS] if limit.used is not None]
-    share = share_used(component, assumed.load, analyses.latencies)
-    if share is not None and all(round(share, 2) > round(limit.used_at_peak or 0.0, 2) for limit in limits):
+    lines = [_usage_line(component, limit) for limit in limits[:MAX_LIMIT_LINES] if limit.used is not None]
+    capacity_used = share_used(component, assumed.load, analyses.latencies)
+    # Overall capacity is only worth a line if it is fuller than every resource in `limits`.
+    if capacity_used is not None and all(
+        round(capacity_used, 2) > round(limit.used_at_peak or 0.0, 2) for limit in limits
+    ):
         qualifier = _ASSUMED if is_assumed(component, assumed.load, analyses.load) else ""
-        lines.append(RunbookLine(f"capacity: {share:.0%} used at peak{qualifier}"))
-    return (*lines, *_limit_lines(component, assumed)) or (question,)
+        lines.append(RunbookLine(f"capacity: {capacity_used:.0%} used at peak{qualifier}"))
+    lines += _technology_limit_lines(component, assumed)
+    lines += _declared_limit_lines(component)
+    return tuple(lines) or (question,)
 
 
 def _usage_line(component: Component, limit: CapacityLimit) -> RunbookLine:
@@ -220,39 +238,43 @@ def _usage_line(component: Component, limit: CapacityLimit) -> RunbookLine:
         text += f" with {most} replicas (`replicas.max`)"
     if limit.estimated:
         text += _ASSUMED
-    if limit.at <= 1:
+    saturating_multiple = limit.at
+    if saturating_multiple <= 1:
         return RunbookLine(text)
+    # Replicas are added before the old ones are full, so a resource that they use up saturates earlier.
     bound = "under " if limit.by_replicas else ""
     reason = "" if limit.used_at_peak == limit.used else ", because messages can queue"
-    return RunbookLine(f"{text}, saturated at {bound}{format_multiple(limit.at)} peak load{reason}")
+    return RunbookLine(f"{text}, saturated at {bound}{format_multiple(saturating_multiple)} peak load{reason}")
 
 
-def _limit_lines(component: Component, analyses: Analyses) -> Iterator[RunbookLine]:
-    """Yield the values that are nearest to their documented limits, the disk usage, and the declared limits."""
+def _technology_limit_lines(component: Component, analyses: Analyses) -> Iterator[RunbookLine]:
+    """Yield a line for each of the values that are nearest to a documented maximum of the technology."""
     comparison = analyses.measures.compare(component)
     compared = [] if comparison is None else comparison.compared
-    seen: set[str] = set()
-    for breach in sorted(compared, key=lambda measurement: -measurement.exposure):
-        limit = breach.bound.limit
-        if (
-            limit.measure is None
-            or limit.direction == "min"
-            or limit.measure in seen
-            or len(seen) == LIMITS
-            or breach.exposure < LEAST
-        ):
+    shown_measures: set[str] = set()
+    for usage in sorted(compared, key=lambda measurement: -measurement.exposure):
+        limit = usage.bound.limit
+        if limit.measure is None or limit.direction == "min":
             continue
-        seen.add(limit.measure)
+        if limit.measure in shown_measures or len(shown_measures) == MAX_LIMIT_LINES:
+            continue
+        if usage.exposure < MIN_SHOWN_USAGE:
+            continue
+        shown_measures.add(limit.measure)
         unit = _UNITS[MEASURES[limit.measure].dimension]
-        used = show(breach.measured.value, unit)
-        most = show(breach.bound.usable, unit)
+        used = show(usage.measured.value, unit)
+        most = show(usage.bound.usable, unit)
         name = limit.id.replace("_", " ")
         if limit.measure in POOL_MEASURES:
             yield RunbookLine(f"{name}: {used} of {most} with callers at their maximum replicas")
         elif limit.measure in WITH_LOAD:
-            yield RunbookLine(f"{name}: {used} of {most} ({breach.exposure:.0%})")
+            yield RunbookLine(f"{name}: {used} of {most} ({usage.exposure:.0%})")
         else:  # a percentage would make a setting look like usage
             yield RunbookLine(f"{name}: {used} (limit {most})")
+
+
+def _declared_limit_lines(component: Component) -> Iterator[RunbookLine]:
+    """Yield a datastore's disk usage, and the limits that the manifest sets, such as `connections.max`."""
     if isinstance(component, Datastore) and isinstance(disk := disk_use(component), Known):
         use = disk.value
         yield RunbookLine(

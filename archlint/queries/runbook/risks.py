@@ -34,6 +34,7 @@ def _with_findings(page: RunbookPage, findings: list[ReportedFinding]) -> Runboo
             avoid.append(RunbookLine(f"{objection}."))
             do = f'unsafe here (see the "Do not" warning): {step.do}'
             steps.append(replace(step, do=do, is_first=False, is_forbidden=True))
+    # Only the forbidden steps were rewritten, so this moves them to the end.
     steps.sort(key=lambda step: step not in page.steps)
     # A line with a `field` is only a placeholder, which real warnings replace.
     rest = [line for line in page.avoid if not (avoid and line.field)]

@@ -49,9 +49,7 @@ def growth(components: list[Component], request: Request, trials: Trials[str]) -
     codes = tuple(sorted({finding.code for finding in worse}))
     narrow_trials = advice_trials(replace(request, select=codes, extend_select=()))
     # A finding that one more instance eases is a shortage, not a harm of growing.
-    one_more = _overrides({service: count + 1 for service, count in targets.items()})
-    with_one_more = {finding.fingerprint: finding for finding in outage_findings(narrow_trials.findings(one_more))}
-    shortages = {finding.fingerprint for finding in worse if _eases(finding, with_one_more.get(finding.fingerprint))}
+    shortages = _eased_by_one_more(worse, targets, narrow_trials)
 
     def harms(counts: Counts) -> list[ReportedFinding]:
         added = _added_by_growth(current, counts, narrow_trials)
@@ -60,6 +58,13 @@ def growth(components: list[Component], request: Request, trials: Trials[str]) -
         ]
 
     return _with_harms_alone(_search(current, targets, harms), harms)
+
+
+def _eased_by_one_more(findings: list[ReportedFinding], counts: Counts, trials: Trials[str]) -> set[str]:
+    """Return the fingerprints of the findings that get milder if each service has one instance more than `counts`."""
+    overrides = _overrides({service: count + 1 for service, count in counts.items()})
+    after = {finding.fingerprint: finding for finding in outage_findings(trials.findings(overrides))}
+    return {finding.fingerprint for finding in findings if _eases(finding, after.get(finding.fingerprint))}
 
 
 def _with_harms_alone(result: ScalingLimits, harms: Callable[[Counts], list[ReportedFinding]]) -> ScalingLimits:
@@ -79,7 +84,7 @@ def _added_by_growth(current: Counts, counts: Counts, trials: Trials[str]) -> li
     added = outage_findings(
         trials.try_change(_overrides({**current, **counts}), since=_overrides(current)).new_or_worse()
     )
-    # The trial prices these instances for a whole month, which is no reason not to scale in an incident.
+    # The DEC checks price these instances for a whole month, which is no reason not to scale in an incident.
     return [finding for finding in added if not finding.code.startswith("DEC")]
 
 
@@ -109,16 +114,20 @@ def _search(current: Counts, targets: Counts, harms: Callable[[Counts], list[Rep
     return ScalingLimits(safe, unsafe)
 
 
-def _eases(finding: ReportedFinding, further: ReportedFinding | None) -> bool:
+def _eases(finding: ReportedFinding, with_one_more: ReportedFinding | None) -> bool:
     """Return whether the finding has a lower exposure with one more instance."""
-    return further is not None and (further.exposure or 0) < (finding.exposure or 0)
+    return with_one_more is not None and (with_one_more.exposure or 0) < (finding.exposure or 0)
 
 
 def _needs_more(finding: ReportedFinding, counts: Counts) -> bool:
     """Return whether even more instances of a service that has grown would clear the finding."""
-    tried = {_replicas_route(part): count for part, count in counts.items() if part.system.name == finding.system}
-    clearing = (row for row in finding.clears_when if row.path in tried and row.value.isdigit())
-    return any(int(row.value) > tried[row.path] for row in clearing)
+    count_by_path = {
+        _replicas_route(part): count for part, count in counts.items() if part.system.name == finding.system
+    }
+    for fix in finding.clears_when:
+        if fix.path in count_by_path and fix.value.isdigit() and int(fix.value) > count_by_path[fix.path]:
+            return True
+    return False
 
 
 def _replicas_route(service: Component) -> str:

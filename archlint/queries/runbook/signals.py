@@ -22,7 +22,7 @@ from archlint.system.elements import Broker, Component, Consume, Element, Job, S
 MAX_DIAGNOSTICS = 3
 ANSWERS = "whether each node answers"
 USUAL_LAG = 300.0
-KINDS = ("instance", "zone")
+FAILURE_KINDS = ("instance", "zone")
 """The kinds of failure whose target counts, where a field states a target for each kind."""
 
 
@@ -32,39 +32,42 @@ def diagnostic_queries(
     """Return the first three diagnostic queries: what users see, the technology's signals, instances and callers."""
     component = series.component
     platform = platform_of(component)
+    signals = _technology_diagnostics(series, technology, analyses)
+    candidates: list[DiagnosticQuery] = []
+    if platform not in ("lambda", "provider"):
+        served = _request_diagnostics(series, analyses)
+        # A technology with its own signals counts as monitored even without request metrics.
+        candidates += map(_as_optional, served) if signals else served
+
+    lags = [lag for consume in _consumes(component) for lag in _lag_diagnostics(consume, series, analyses)]
+    candidates += lags[:2]
+    candidates += signals
+    if isinstance(component, Job):
+        candidates += _job_diagnostics(component, series, platform)
+    else:
+        generic = [*_instance_diagnostics(series, platform), *_caller_diagnostics(series), *_probe_diagnostics(series)]
+        candidates += map(_as_optional, generic)
+    return tuple(candidates[:MAX_DIAGNOSTICS])
+
+
+def _technology_diagnostics(series: Series, technology: Technology | None, analyses: Analyses) -> list[DiagnosticQuery]:
+    """Return the queries on the technology's own signals, then one on whether each node is up."""
     signals = list(_signal_diagnostics(series, technology, analyses)) if technology else []
-    if answers := series.answers():
-        # `_loss_alerts` adds this alert, even if the query isn't among the first three.
-        diagnostic = _without_alert(_diagnostic(ANSWERS, answers, "below 1", 1, is_above=False))
+    if node_up_queries := series.answers():
+        # `_loss_alerts` adds this alert, even if the page has no room for the query.
+        diagnostic = _without_alert(_diagnostic(ANSWERS, node_up_queries, "below 1", limit=1, is_above=False))
         diagnostic = replace(diagnostic, query=series.node_states(), _is_status=True)
         signals.append(_as_optional(diagnostic) if signals else diagnostic)
-    served = [] if platform in ("lambda", "provider") else list(_request_diagnostics(series, analyses))
-    lags = [
-        diagnostic for consume in _consumes(component) for diagnostic in _lag_diagnostics(consume, series, analyses)
-    ]
-    of_job = list(_job_diagnostics(component, series, platform)) if isinstance(component, Job) else []
-    generic = (
-        []
-        if of_job
-        else [*_instance_diagnostics(series, platform), *_caller_diagnostics(series), *_probe_diagnostics(series)]
-    )
-    candidates = [
-        *(map(_as_optional, served) if signals else served),
-        *lags[:2],
-        *signals,
-        *of_job,
-        *map(_as_optional, generic),
-    ]
-    return tuple(candidates[:MAX_DIAGNOSTICS])
+    return signals
 
 
 def _diagnostic(
     shows: str,
     queries: Sequence[str],
-    wrong: str,
+    unhealthy_if: str,
     limit: float | None,
     *,
-    known: bool = True,
+    is_generic: bool = True,
     is_above: bool = True,
     title: str = "",
 ) -> DiagnosticQuery:
@@ -72,9 +75,17 @@ def _diagnostic(
     measured = first_of(queries)
     compared = f"({measured})" if len(queries) > 1 or " or " in measured else measured
     operator = ">" if is_above else "<"
-    fires = "" if limit is None else f"{compared} {operator} {limit:.10g}"
+    alert_condition = "" if limit is None else f"{compared} {operator} {limit:.10g}"
     return DiagnosticQuery(
-        shows, queries[0], wrong, known, limit, is_above, fires, measured, title=title or TITLES.get(shows, shows)
+        shows,
+        queries[0],
+        unhealthy_if,
+        is_generic,
+        limit,
+        is_above,
+        alert_condition,
+        measured,
+        title=title or TITLES.get(shows, shows),
     )
 
 
@@ -117,7 +128,7 @@ def _signal_diagnostic(
     if basis:
         condition += f" ({basis})"
     diagnostic = _diagnostic(
-        signal.shows, series.watched(signal.query), condition, limit, known=not basis, is_above=is_above
+        signal.shows, series.watched(signal.query), condition, limit, is_generic=not basis, is_above=is_above
     )
     # Replication lag has no data without a replica.
     may_have_no_replica = signal.of == "rpo" and stated(component.spec, "nodes") is None
@@ -153,13 +164,16 @@ def _signal_threshold(
 
 
 def _reference_value(component: Component, field: str, technology: Technology) -> tuple[float, str] | None:
-    """Return the value of a field, or the technology's default for it, with its name. Return None without either."""
+    """Return the number that a signal's threshold is relative to, and a name for it, or None if it is unknown.
+
+    It comes from the manifest's `field`, else from the matching technology setting, else from that setting's default.
+    """
     if field == "rpo" and stated(component.spec, "nodes") == 1:  # there is no replica that could lag
         return None
     name = field
     value = stated(component.spec, field)
     if not isinstance(value, float | int):  # it may have a target for each kind of failure
-        targets = [getattr(value, kind, None) for kind in KINDS]
+        targets = [getattr(value, kind, None) for kind in FAILURE_KINDS]
         value = next((target for target in targets if target is not None), None)
     default = next((default for default in technology.defaults if default.field == field), None)
     if value is None and default is not None:
@@ -203,46 +217,59 @@ def _caller_diagnostics(series: Series) -> Iterator[DiagnosticQuery]:
 def _latency_diagnostic(shows: str, requests: Sequence[Requests], q: float, limit: float, why: str) -> DiagnosticQuery:
     """Return the diagnostic query for a latency quantile above `limit`."""
     quantiles = [*(source.quantile(q) for source in requests), *zero_if_only_probes(requests, is_timed=True)]
-    diagnostic = _diagnostic(shows, quantiles, f"above {show(limit, 's')} ({why})", limit, known=False)
+    diagnostic = _diagnostic(shows, quantiles, f"above {show(limit, 's')} ({why})", limit, is_generic=False)
     # The alert counts slow requests, because a quantile is interpolated in its bucket and can be far too high.
     slow = first_of(f"({source.slow_rate(limit)}) / {source.timed_rate()}" for source in requests)
     return replace(diagnostic, query=requests[0].by_route().quantile(q), fires=f"({slow}) > {1 - q:.6g}")
 
 
 def _lag_diagnostics(consume: Consume, series: Series, analyses: Analyses) -> Iterator[DiagnosticQuery]:
-    """Yield the query on how far a consumer is behind, from the exporter of its broker."""
+    """Yield one query on how far a consumer is behind: the first of these that is possible.
+
+    1. The age of the oldest message, if the broker reports it.
+    2. The backlog compared with the allowed lag, if the message rate is known.
+    3. The time to drain the backlog, if a lag target is set.
+    4. The backlog, without a threshold.
+    """
     topic = consume.topic
     if topic is None:
         return
     name = topic.name.partition("/")[2]
     rate = analyses.load.of_topic(topic)
-    lag = allowed_lag(consume, analyses.objectives)
-    seconds = USUAL_LAG if lag is None else lag.seconds
-    why = "" if lag is None else f"the {lag.field.removeprefix('slo.')} target of "
+    lag_target = allowed_lag(consume, analyses.objectives)
+    max_lag = USUAL_LAG if lag_target is None else lag_target.seconds
+    target_phrase = "" if lag_target is None else f"the {lag_target.field.removeprefix('slo.')} target of "
     if broker := series.broker_with("age", topic):
         queries = series.named(f"{broker}-age", topic=name)
-        wrong = f"above {why}{show(seconds, 's')}"
+        wrong = f"above {target_phrase}{show(max_lag, 's')}"
         title = f"age of the oldest message in '{name}'"
-        yield _diagnostic(f"age of the oldest message of {name}", queries, wrong, seconds, known=not why, title=title)
+        yield _diagnostic(
+            f"age of the oldest message of {name}", queries, wrong, max_lag, is_generic=not target_phrase, title=title
+        )
         return
     group = str(consume.spec.group or "")
     broker = series.broker_with("lag", topic)
     if broker is None:
         return
-    kind = f"{broker}-group" if group and series.broker_with("group-lag", topic) else broker
-    queries = series.named(f"{kind}-lag", topic=name, group=group)
+    query_prefix = f"{broker}-group" if group and series.broker_with("group-lag", topic) else broker
+    queries = series.named(f"{query_prefix}-lag", topic=name, group=group)
     title = f"backlog of '{name}'"
     if isinstance(rate, Known) and rate.value:
-        wrong = f"above {show(seconds * rate.value)} ({why}{show(seconds, 's')} x {show(rate.value, '/s')})"
+        wrong = f"above {show(max_lag * rate.value)} ({target_phrase}{show(max_lag, 's')} x {show(rate.value, '/s')})"
         yield _diagnostic(
-            f"messages of {name} that wait", queries, wrong, seconds * rate.value, known=not why, title=title
+            f"messages of {name} that wait",
+            queries,
+            wrong,
+            max_lag * rate.value,
+            is_generic=not target_phrase,
+            title=title,
         )
-    elif lag is not None:
-        queries = series.named(f"{kind}-wait", topic=name, group=group)
-        wrong = f"above {why}{show(seconds, 's')}"
+    elif lag_target is not None:
+        queries = series.named(f"{query_prefix}-wait", topic=name, group=group)
+        wrong = f"above {target_phrase}{show(max_lag, 's')}"
         title = f"time to drain the {title}"
         yield _diagnostic(
-            f"time that the waiting messages of {name} need", queries, wrong, seconds, known=False, title=title
+            f"time that the waiting messages of {name} need", queries, wrong, max_lag, is_generic=False, title=title
         )
     else:
         yield _diagnostic(f"messages of {name} that wait", queries, "it keeps rising", None, title=title)
@@ -250,12 +277,16 @@ def _lag_diagnostics(consume: Consume, series: Series, analyses: Analyses) -> It
 
 def _job_diagnostics(job: Job, series: Series, platform: Platform) -> Iterator[DiagnosticQuery]:
     """Yield queries on a job's last success, its failed runs and its active runs."""
-    names = {"kubernetes": ["since-cronjob-success"], "unknown": ["since-cronjob-success", "since-push"]}
-    queries = series.named(*names.get(platform, ["since-push"]))
-    due = None if job.spec.every is None else float(job.spec.every + (job.spec.duration_max or job.spec.every))
+    query_names = {"kubernetes": ["since-cronjob-success"], "unknown": ["since-cronjob-success", "since-push"]}
+    queries = series.named(*query_names.get(platform, ["since-push"]))
+    due = None
+    if job.spec.every is not None:
+        longest_run = job.spec.duration_max or job.spec.every
+        due = float(job.spec.every + longest_run)
     wrong = "above its interval" if due is None else f"above {show(due, 's')} (its interval plus one run)"
-    yield _diagnostic("time since its last success", queries, wrong, due, known=due is None)
-    if platform in names:
+    yield _diagnostic("time since its last success", queries, wrong, due, is_generic=due is None)
+    may_be_cronjob = platform in ("kubernetes", "unknown")
+    if may_be_cronjob:
         # Kubernetes keeps a failed run in its history, also after later ones have succeeded.
         yield _as_optional(_without_alert(_diagnostic("runs that failed", series.named("failed-runs"), "above 0", 0)))
         active = _as_optional(_diagnostic("runs at work", series.named("active-runs"), "above 1", 1))
@@ -270,30 +301,41 @@ def _request_diagnostics(series: Series, analyses: Analyses) -> Iterator[Diagnos
     component = series.component
     if not isinstance(component, Service) or analyses.load.only_consumes(component):
         return
-    requests = series.timed()
+    yield from _error_rate_diagnostics(series, component, analyses)
+    yield from _served_latency_diagnostics(series, component, analyses)
+
+
+def _error_rate_diagnostics(series: Series, service: Service, analyses: Analyses) -> Iterator[DiagnosticQuery]:
+    """Yield the query on a service's error rate. Its threshold comes from an SLO, or is 1% if anything calls it."""
     shows = "share of requests that fail"
     served = series.served()
-    failing = [*(source.failure_share() for source in served), *zero_if_only_probes(served, is_timed=False)]
-    by_route = served[0].by_route().failure_share()
-    slo = analyses.objectives.availability(component)
+    alert_queries = [*(source.failure_share() for source in served), *zero_if_only_probes(served, is_timed=False)]
+    page_query = served[0].by_route().failure_share()
+    slo = analyses.objectives.availability(service)
     if slo is not None:
         allowed = 1 - slo.value
         wrong = f"above {show(allowed, 'fraction')} (the '{slo.flow.name}' SLO)"
-        diagnostic = replace(_diagnostic(shows, failing, wrong, allowed, known=False), query=by_route)
-        yield _without_alert(diagnostic) if slo.flow.entry is component else diagnostic
-    elif component.incoming or component.entered_by:
-        yield replace(_diagnostic(shows, failing, "above 1%", 0.01), query=by_route)
-    latency_targets = analyses.objectives.latency_at(component)
-    usual = stated(component.spec, "latency.p99")
-    if usual and not latency_targets:
-        yield _latency_diagnostic("p99 of its answers", requests, 0.99, 2 * usual, "twice its latency.p99")
-    watched: Sequence[Element] = component.entered_by or [component]
+        diagnostic = replace(_diagnostic(shows, alert_queries, wrong, allowed, is_generic=False), query=page_query)
+        has_slo_alert = slo.flow.entry is service
+        yield _without_alert(diagnostic) if has_slo_alert else diagnostic
+    elif service.incoming or service.entered_by:
+        yield replace(_diagnostic(shows, alert_queries, "above 1%", 0.01), query=page_query)
+
+
+def _served_latency_diagnostics(series: Series, service: Service, analyses: Analyses) -> Iterator[DiagnosticQuery]:
+    """Yield the query on a service's latency. Its threshold comes from an SLO, or is twice the declared p99."""
+    requests = series.timed()
+    latency_targets = analyses.objectives.latency_at(service)
+    declared_p99 = stated(service.spec, "latency.p99")
     if latency_targets:
         limit = latency_targets[-1]
         why = f"the '{limit.at.name}' SLO"
         diagnostic = _latency_diagnostic(f"{limit.name} of its answers", requests, limit.q, limit.seconds, why)
         diagnostic = replace(diagnostic, title=f"{limit.name} latency")
-        yield _without_alert(diagnostic) if limit.at in watched else diagnostic
+        with_slo_alerts: Sequence[Element] = service.entered_by or [service]
+        yield _without_alert(diagnostic) if limit.at in with_slo_alerts else diagnostic
+    elif declared_p99:
+        yield _latency_diagnostic("p99 of its answers", requests, 0.99, 2 * declared_p99, "twice its latency.p99")
 
 
 def _instance_diagnostics(series: Series, platform: Platform) -> Iterator[DiagnosticQuery]:
@@ -313,9 +355,11 @@ def _instance_diagnostics(series: Series, platform: Platform) -> Iterator[Diagno
         ready += series.named("targets-up")
         restarts += series.named("process-restarts")
     if isinstance(count, int):
-        yield _diagnostic("instances that are ready", ready, f"below {count}", count, known=False, is_above=False)
+        yield _diagnostic("instances that are ready", ready, f"below {count}", count, is_generic=False, is_above=False)
     limit = stated(spec, "memory.limit")
     if on_kubernetes and isinstance(limit, float | int):
         wrong = f"above {show(0.9 * limit, 'B')} (90% of memory.limit)"
-        yield _diagnostic("memory of an instance", series.named("container-memory"), wrong, 0.9 * limit, known=False)
+        yield _diagnostic(
+            "memory of an instance", series.named("container-memory"), wrong, 0.9 * limit, is_generic=False
+        )
     yield _diagnostic("restarts in the last 10 minutes", restarts, "above 0", 0)

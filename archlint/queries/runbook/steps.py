@@ -25,7 +25,9 @@ def steps(component: Component, analyses: Analyses, count: int | None, lost: Imp
     cheap_first = [*containment, *recovery.rollback]
     for action in commands.actions():
         do = f"if {action.when}, {action.do}" if action.when else action.do
-        step = RecoveryStep(do, action.command, action.cost, action.undo, ON_CALL, known=True, target=action.target)
+        step = RecoveryStep(
+            do, command=action.command, cost=action.cost, undo=action.undo, by=ON_CALL, known=True, target=action.target
+        )
         cheap_first.append(replace(step, _needs_no_undo=action.needs_no_undo))
     if count is not None:
         cheap_first.append(_scale_up_step(component, commands, count))
@@ -41,7 +43,8 @@ def _containment_steps(component: Component, lost: Impact) -> Iterator[RecoveryS
         yield replace(step, do=f"if it is down, {step.do}")
     if lost.failed and not declares_failover(component):  # else its failover comes first
         yield from (
-            RecoveryStep(f"if it is down, {advice}", "", NO_COST, NOT_NEEDED, ON_CALL) for advice in lost.containment
+            RecoveryStep(f"if it is down, {advice}", command="", cost=NO_COST, undo=NOT_NEEDED, by=ON_CALL)
+            for advice in lost.containment
         )
 
 
@@ -54,7 +57,9 @@ def _redrive_steps(lost: Impact) -> Iterator[RecoveryStep]:
     )
     for topic, dead_letters in dict.fromkeys(topics):
         do = f"after recovery, redrive the messages in {dead_letters} to '{topic}'"
-        yield RecoveryStep(do, "", "partly processed messages are processed again", NOT_NEEDED, ON_CALL)
+        yield RecoveryStep(
+            do, command="", cost="partly processed messages are processed again", undo=NOT_NEEDED, by=ON_CALL
+        )
 
 
 def _cost_of_scaling(service: Component, current: int, count: int) -> str:
@@ -70,7 +75,11 @@ def _scale_up_step(service: Component, commands: Commands, count: int) -> Recove
     current = before.value if isinstance(before, Known) else 0
     do = f"if it is overloaded and its dependencies are healthy, scale to {count} instances"
     step = RecoveryStep(
-        do, "", _cost_of_scaling(service, current, count), f"scale back to {current} after the peak", ON_CALL
+        do,
+        command="",
+        cost=_cost_of_scaling(service, current, count),
+        undo=f"scale back to {current} after the peak",
+        by=ON_CALL,
     )
     step = replace(step, afterwards="set the same count in the deployment files, or the next deploy may revert it")
     has_replica_range = stated(service.spec, "replicas.min") is not None

@@ -58,6 +58,7 @@ def round_interval(ends: tuple[float, float], target: float | None) -> RoundedAv
         return _round_upper_bound(highest, target)
     low = round_near_target(lowest, target)
     high = round_near_target(highest, target)
+    # `Bound.OVER` marks a value that would round to 100%, so nothing above it is worth showing.
     if low == high or low.bound is Bound.OVER:
         return low
     start = _range_end(lowest, low)
@@ -68,17 +69,18 @@ def round_interval(ends: tuple[float, float], target: float | None) -> RoundedAv
 
 def round_near_target(value: float, target: float | None) -> RoundedAvailability:
     """Round an availability to one digit more than the target, or more if needed to tell them apart."""
-    exact = _rounded_percent(value)
-    goal = _rounded_percent(target or 0.999)
-    # Assumed failure rates do not support more digits.
-    for digits in range(max(2, _count_decimals(goal) + 1), _count_decimals(exact)):
+    most_precise = _rounded_percent(value)
+    target_percent = _rounded_percent(target or 0.999)
+    # Use as few digits as possible, because the failure rates behind them are only assumed.
+    fewest_digits = max(2, _count_decimals(target_percent) + 1)
+    for digits in range(fewest_digits, _count_decimals(most_precise)):
         percent = round(100 * value, digits)
-        if percent == goal:
+        if percent == target_percent:
             continue
-        if percent == 100:
+        if percent == 100:  # show "over 99.99%" instead of a false 100%
             return RoundedAvailability(round(100 - 10**-digits, digits), Bound.OVER)
         return RoundedAvailability(percent)
-    return RoundedAvailability(exact, Bound.JUST_UNDER if _rounds_up_to(value, target) else None)
+    return RoundedAvailability(most_precise, Bound.JUST_UNDER if _rounds_up_to(value, target) else None)
 
 
 def _round_upper_bound(value: float, target: float | None) -> RoundedAvailability:
@@ -124,5 +126,9 @@ def _format_percent(percent: float) -> str:
 
 def round_up_availability(value: float) -> float:
     """Round an availability up to the digits that `nines` shows, so that the displayed value is enough."""
-    last_digit_step = 10.0 ** (math.floor(math.log10(max(1 - value, 1e-12))) - 1)
-    return 1 - math.floor((1 - value) / last_digit_step + 1e-6) * last_digit_step
+    unavailability = 1 - value
+    # `nines` shows two significant digits of the unavailability, so 0.00127 has steps of 0.0001.
+    magnitude = math.floor(math.log10(max(unavailability, 1e-12)))
+    step = 10.0 ** (magnitude - 1)
+    whole_steps = math.floor(unavailability / step + 1e-6)  # 1e-6 absorbs floating-point error
+    return 1 - whole_steps * step

@@ -53,6 +53,7 @@ def _total_lines(system: SystemPrice, options: RenderOptions) -> Iterator[str]:
 
 
 def _total_role(system: SystemPrice) -> str:
+    """Return the colour role of the total: over budget, possibly over, surely within (`help`), or neutral."""
     if system.budget is None:
         return "strong"
     if system.least > system.budget:
@@ -63,6 +64,7 @@ def _total_role(system: SystemPrice) -> str:
 
 
 def _overload_warning(system: SystemPrice) -> str:
+    """Return a warning that names the saturated components, with the resource and usage of the first."""
     first = system.full[0]
     used = "" if first.used is None else f" at {first.used:.0%}"
     names = {first.component: f"'{first.component}' ({resource_title(first.resource)}{used})"}
@@ -74,11 +76,12 @@ def _overload_warning(system: SystemPrice) -> str:
 
 def total_text(system: SystemPrice) -> str:
     """Return a system's monthly cost, with its budget and what the total lacks or assumes."""
-    unpriced = {gap.component for gap in system.unpriced if not gap.part}
-    component_count = len((_not_fully_priced(system) | {price.component for price in system.components}) - {OTHERS})
+    wholly_unpriced = {gap.component for gap in system.unpriced if not gap.part}
+    all_names = _not_fully_priced(system) | {price.component for price in system.components}
+    component_count = len(all_names - {OTHERS})  # `OTHERS` stands for charges that belong to no component
     period = "/month with assumed usage" if system.assumed else "/month"
     # A total that leaves out most of the system would mislead.
-    if not (system.components or system.transfers) or 2 * len(unpriced) > component_count:
+    if not (system.components or system.transfers) or 2 * len(wholly_unpriced) > component_count:
         text = "unknown"
     elif system.is_lower_bound:
         text = f"at least {usd(system.least)}{period}"
@@ -87,7 +90,9 @@ def total_text(system: SystemPrice) -> str:
     if system.budget is not None:
         label = "over its budget of" if system.least > system.budget else "budget"
         text += f" ({label} {usd(system.budget)})"
-    return f"{text}. {counted(len(unpriced), 'component has', 'components have')} no price" if unpriced else text
+    if wholly_unpriced:
+        text += f". {counted(len(wholly_unpriced), 'component has', 'components have')} no price"
+    return text
 
 
 def _not_fully_priced(system: SystemPrice) -> set[str]:
@@ -126,10 +131,13 @@ def _flow_table(system: SystemPrice, options: RenderOptions) -> list[str]:
 
 
 def _flow_row(price: FlowPrice, system: SystemPrice) -> Row:
+    """Return a flow's name, its monthly cost and its cost per million requests, as ranges or lower bounds."""
     if price.month is None:
         return price.flow, "unknown", ""
+    has_unpriced_components = bool(price.without)
+    is_range = price.least < price.month
     # Flows use the same bound as the total, so that they add up to it.
-    if price.without or (system.is_lower_bound and price.least < price.month):
+    if has_unpriced_components or (system.is_lower_bound and is_range):
         bound = "at least "
         most = price.least
     else:
@@ -161,7 +169,9 @@ def _gaps(system: SystemPrice) -> Iterator[tuple[str, str, str]]:
     """Yield the component, the description and the path to set for each missing price or usage."""
     for gap in sorted(system.unpriced, key=lambda gap: gap.part):
         path = "" if gap.component == OTHERS else gap.field
-        yield gap.component, f"no price for {gap.why}" if gap.part else gap.why, path
+        is_only_an_extra = gap.part  # `why` then names the extra, and the component itself may have a price
+        description = f"no price for {gap.why}" if is_only_an_extra else gap.why
+        yield gap.component, description, path
     charged = {(price.component, part.what) for price in system.components for part in price.parts}
     for usage in system.usage:
         what = f"further {usage.what}" if (usage.component, usage.what) in charged else usage.what

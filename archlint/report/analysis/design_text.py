@@ -226,11 +226,11 @@ def _verdict_row(validation: RequirementVerdict) -> tuple[str, str, str]:
     """Return the cells of a requirement: its text, the design's value, and the verdict."""
     text = validation.asked if validation.constraint == "requires" else f"{validation.constraint} {validation.asked}"
     text = text if len(text) <= MAX_CELL else f"{text[: MAX_CELL - 3].rstrip(' ,')}..."
-    # A system that isn't built yet has only default failure rates.
+    # An SLO is at best likely to be met, because a system that isn't built yet has only default failure rates.
     is_likely = validation.constraint == "objective" and validation.verdict == "met"
     verdict: str = "likely" if is_likely else validation.verdict
     if validation.assumes:
-        verdict += "*"
+        verdict += "*"  # the heading explains this as "depends on assumed values"
     first_check = validation.checks[0] if validation.checks else ""
     evidence = "(verify)" if validation.obligation else first_check
     return text, validation.figure, f"{verdict:<7} {evidence}"

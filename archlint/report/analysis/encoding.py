@@ -49,7 +49,8 @@ class _JsonWriter:
         if value is None or isinstance(value, (str, float, int)):
             pieces: Sequence[str] = (_encode_scalar(value),)
         elif isinstance(value, (tuple, list)):
-            pieces = self._container_pieces("[", repeat((f",{self._inner._indent}",)), value, "]")
+            item_prefix = (f",{self._inner._indent}",)
+            pieces = self._container_pieces("[", repeat(item_prefix), value, "]")
         else:
             members = value if isinstance(value, dict) else _values_by_key(value)
             pieces = self._container_pieces("{", _key_prefixes(self._inner._indent, *members), members.values(), "}")
@@ -62,12 +63,15 @@ class _JsonWriter:
         """Return the pieces of a JSON array or object. Each value has a prefix that begins with a comma."""
         cached = self._inner._pieces_by_id.get
         encode = self._inner.pieces
-        pairs = zip(prefixes, [cached(id(value)) or encode(value) for value in values], strict=False)
-        pieces = list(chain.from_iterable(chain.from_iterable(pairs)))
+        encoded_values = [cached(id(value)) or encode(value) for value in values]
+        # Prefixes and values are both sequences of strings. Interleave them, then flatten the result.
+        interleaved = chain.from_iterable(zip(prefixes, encoded_values, strict=False))
+        pieces = list(chain.from_iterable(interleaved))
         if not pieces:
             return [opening + closing]
         pieces[0] = opening + pieces[0].removeprefix(",")
         pieces.append(self._indent + closing)
+        # Long pieces stay separate, so that they aren't copied again at each depth.
         return pieces if max(map(len, pieces)) > MAX_JOINED_LENGTH else ["".join(pieces)]
 
 

@@ -62,12 +62,8 @@ def _headline(headroom: Headroom, options: RenderOptions) -> tuple[str, list[str
     verdict = list(verdict_sentences(headroom))
     # Each choice is (headline sentences, omitted sentences), from the longest headline to the shortest.
     choices = [(verdict[:count], verdict[count:]) for count in range(len(verdict), 0, -1)]
-    if headroom.stopped or headroom.exceeded_today or (headroom.other_limits and not headroom.limits):
-        choices.append((["A zone loss takes down part of the system" if headroom.stopped else "Over a limit"], verdict))
-    elif headroom.limits:
-        first = headroom.limits[0]
-        zone = " without a zone" if headroom.after else ""
-        choices.append(([f"'{first.component}' saturates first{zone} (max load: {full_at_text(first)})"], verdict))
+    if summary := _short_verdict(headroom):
+        choices.append(([summary], verdict))
     for sentences, omitted in choices:
         headline = " ".join(f"{sentence}." for sentence in sentences)
         if len(paragraph(headline, options)) <= 2:
@@ -75,13 +71,29 @@ def _headline(headroom: Headroom, options: RenderOptions) -> tuple[str, list[str
     return headline, omitted  # none fits, so use the shortest
 
 
+def _short_verdict(headroom: Headroom) -> str:
+    """Return the verdict in a few words, or "" if no limit is known."""
+    if headroom.stopped:
+        return "A zone loss takes down part of the system"
+    if headroom.exceeded_today or (headroom.other_limits and not headroom.limits):
+        return "Over a limit"
+    if not headroom.limits:
+        return ""
+    first = headroom.limits[0]
+    assumes_zone_loss = bool(headroom.after)
+    zone = " without a zone" if assumes_zone_loss else ""
+    return f"'{first.component}' saturates first{zone} (max load: {full_at_text(first)})"
+
+
 def _result_role(headroom: Headroom) -> str:
+    """Return the verdict's colour role: that of the worst limit, or error if something fails at any load."""
     if headroom.other_limits or headroom.stopped:
         return "error"
     return next(filter(None, map(_limit_role, headroom.limits)), "strong")
 
 
 def _limit_role(limit: CapacityLimit) -> str:
+    """Return a limit's colour role: error if today's peak reaches it, warning if its utilisation is above `BUSY`."""
     if limit.at <= 1:
         return "error"
     return "warning" if limit.at * BUSY < 1 else ""
@@ -108,8 +120,10 @@ def verdict_sentences(headroom: Headroom) -> Iterator[str]:
 
 def _lagging_consumers(headroom: Headroom) -> Iterator[str]:
     """Yield the first three consumers that fall behind before any limit is reached."""
-    first = min((limit.at for limit in headroom.limits), default=headroom.to)
-    for group in [group for group in headroom.behind if group.at < max(first, 1)][:3]:
+    first_limit_at = min((limit.at for limit in headroom.limits), default=headroom.to)
+    # `at` is a multiple of peak load. Below 1, a consumer already lags today.
+    lagging = [group for group in headroom.behind if group.at < max(first_limit_at, 1)]
+    for group in lagging[:3]:
         when = "at peak" if group.at < 1 else f"from {format_multiple(group.at)} peak load"
         rates = f"it receives {show(group.peak, '/s')} at peak and can handle {show(group.handled, '/s')}"
         if group.is_uneven:
@@ -149,6 +163,7 @@ def merge_by_date(
 
 
 def _rows(limits: Sequence[CapacityLimit], disks: Sequence[FillingDisk], headroom: Headroom) -> list[Row]:
+    """Return a table row for each limit and filling disk: resource, max load, usage, projected date and setting."""
     by_date = list(merge_by_date(limits, disks))
     has_dates = any(entry.month for entry in by_date)
     shares = [*(limit.used_at_peak or 0 for limit in limits), *(disk.used for disk in disks)]
@@ -312,9 +327,10 @@ def when_passed(limit: CapacityLimit) -> str:
 
 
 def how_to_raise(limit: CapacityLimit) -> str:
-    """Return the short name of the field that raises a limit, with a value that is enough if one is known.
+    """Return the field that raises a limit in short form, with a sufficient value if one is known.
 
-    The field's component is named if it is not the component of the limit.
+    For example, `services.api.calls[db].pool.size` gives `pool.size: 40` in the row of 'api', and `api pool.size: 40`
+    in the row of 'db'. A quota's field is preferred, and gets no value.
     """
     route = limit.quota or limit.field
     # Drop the section and the component's name, then whatever else the row already shows.
@@ -322,7 +338,8 @@ def how_to_raise(limit: CapacityLimit) -> str:
     if not field:
         return limit.field
     _, component, *keys = split_route(route)
-    if keys[:2] == ["topics", limit.component.rpartition("/")[2]]:
+    _, _, topic_name = limit.component.rpartition("/")  # a topic's row is named `broker/topic`
+    if keys[:2] == ["topics", topic_name]:
         field = route_below(field, 2) or field
     # Shorten `calls[db].pool.size` to `pool.size`. A ceiling keeps its name.
     if not keys[0].startswith("ceilings"):

@@ -104,6 +104,7 @@ def _recovery_text(impact: Impact) -> str:
     later = (flow for stage in impact.timeline[1:] for flow in stage.flows)
     if any(flow.state == "not known" and flow.flow in names for flow in later):
         verb = "may recover"
+    # Flows are sorted worst first, and the verdict has just named those in the worst state.
     if impact.flows[0].state == "interrupted":
         return f", which {verb} {when}"
     return f". {listed_names(names, most=3)} {'fail' if len(names) > 1 else 'fails'} but {verb} {when}"
@@ -164,7 +165,8 @@ def reduced_share(flow: AffectedFlow) -> str:
 
 def failing_share(flow: AffectedFlow) -> str:
     """Return the share of requests that fail with its bound, such as "up to 30%"."""
-    return f"{'at least' if flow.risk else 'up to'} {rough_share(flow.failing_bound)}"
+    more_may_fail = bool(flow.risk)
+    return f"{'at least' if more_may_fail else 'up to'} {rough_share(flow.failing_bound)}"
 
 
 def failing_rate(flow: AffectedFlow) -> str:
@@ -174,5 +176,7 @@ def failing_rate(flow: AffectedFlow) -> str:
     rate = flow.rate * flow.failing_bound
     # Use the shortest period in which at least one request fails.
     unit, seconds = next(((unit, seconds) for unit, seconds in _PERIODS if rate * seconds >= 1), _PERIODS[-1])
-    digits = 3 if rate * seconds >= 100 else 2
-    return f"{show(float(f'{rate * seconds:.{digits}g}'))}/{unit}"
+    per_period = rate * seconds
+    digits = 3 if per_period >= 100 else 2
+    rounded = float(f"{per_period:.{digits}g}")
+    return f"{show(rounded)}/{unit}"

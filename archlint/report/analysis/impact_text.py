@@ -66,6 +66,7 @@ def _flow_table(impact: Impact, options: RenderOptions) -> list[str]:
 
 
 def _flow_row(overall: AffectedFlow, timeline: Sequence[Stage]) -> Row:
+    """Return a flow's table row: its name, its status at each stage of the timeline, and the causes."""
     # A stage lists only the flows that change in it.
     changes = [next((flow for flow in stage.flows if flow.flow == overall.flow), None) for stage in timeline]
     if not any(changes):
@@ -107,6 +108,7 @@ def _error_budget_text(impact: Impact) -> str:
 
 
 def _steps(impact: Impact, affected: Sequence[AffectedFlow]) -> Iterator[str]:
+    """Yield what to do: whom to escalate to, the first steps, caches to leave running, and the runbook command."""
     if impact.call and affected:
         yield f"Escalate to {_teams_text(impact)}"
     yield from impact.first
@@ -135,6 +137,7 @@ def _details(impact: Impact, affected: Sequence[AffectedFlow]) -> Iterator[str]:
     if impact.clients:
         clients = [f"'{client.client}' ({rough_share(client.failing)})" for client in impact.clients]
         yield f"Clients that see errors: {listed(clients, most=5)}"
+    # If jobs are all that fails, the verdict names them already.
     if impact.jobs and (affected or impact.clients or not impact.flows):
         yield f"Jobs that fail: {listed_names(impact.jobs, most=5)}"
     yield from (messages.how for messages in impact.lost_messages)
@@ -144,6 +147,7 @@ def _details(impact: Impact, affected: Sequence[AffectedFlow]) -> Iterator[str]:
 
 
 def _cascading_failures(impact: Impact) -> Iterator[str]:
+    """Yield a sentence for each component that fails next, with its reason unless the table gives it."""
     in_table = {flow.reason for flow in shown(impact.flows)}
     failures = Counter(failed.component for failed in impact.failed)
     for failed in impact.failed:
@@ -172,14 +176,16 @@ def _overall_states(impact: Impact) -> Iterator[str]:
 
 def _further_causes(impact: Impact) -> Iterator[str]:
     """Yield the lost components that flows need, if the table doesn't name them or their recovery time is known."""
+    # The table shows one cause for each flow: the last component on its failure path.
     in_table = {(flow.flow, flow.path[-1]) for flow in impact.flows if flow.path}
-    needed: dict[tuple[str, ...], list[str]] = {}
+    causes_by_flows: dict[tuple[str, ...], list[str]] = {}
     for cause in impact.causes:
         name = f"'{cause.component}'"
+        is_the_loss_itself = (cause.component,) == impact.lost
         if cause.back_after is not None:
             time = f"down for at least {show(cause.back_after, 's')}, from `{cause.field}`"
-            needed.setdefault(cause.flows, []).append(f"{name} ({time})")
-        elif (cause.component,) != impact.lost and any((flow, cause.component) not in in_table for flow in cause.flows):
-            needed.setdefault(cause.flows, []).append(name)
-    for flows, components in needed.items():
+            causes_by_flows.setdefault(cause.flows, []).append(f"{name} ({time})")
+        elif not is_the_loss_itself and any((flow, cause.component) not in in_table for flow in cause.flows):
+            causes_by_flows.setdefault(cause.flows, []).append(name)
+    for flows, components in causes_by_flows.items():
         yield f"{listed_names(flows, most=4)} can't recover without {listed(components)}"

@@ -59,12 +59,14 @@ def _queries(objective: Objective, mapping: MetricMapping) -> dict[str, str]:
     """Return the PromQL queries that count the good requests and all requests of an objective."""
     series = Series(objective.entry, mapping)
     limit = objective.latency
-    requests = series.served(objective.flow) if limit is None else series.timed(objective.flow)
     if limit is None:
-        good = [
-            f"sum({source.with_status()}) - (sum({' or '.join(source.failures())}) or vector(0))" for source in requests
-        ]
+        requests = series.served(objective.flow)
+        total = [f"sum({source.with_status()})" for source in requests]
+        # Without any failure there is no series, so `vector(0)` stands in for it.
+        failed = [f"sum({' or '.join(source.failures())}) or vector(0)" for source in requests]
+        good = [f"{count} - ({failures})" for count, failures in zip(total, failed, strict=True)]
     else:
+        requests = series.timed(objective.flow)
+        total = [f"sum({source.timed})" for source in requests]
         good = [f"sum({source.fast(limit)})" for source in requests]
-    total = (f"sum({source.with_status() if limit is None else source.timed})" for source in requests)
     return {"good": first_of(good), "total": first_of(total)}

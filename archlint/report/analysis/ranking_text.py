@@ -113,6 +113,7 @@ def _notes(ranking: Ranking, losses: Sequence[RankedSet]) -> Iterator[str]:
 
 
 def _downtime_ends(loss: RankedSet) -> list[str]:
+    """Return the lowest and highest yearly downtime as text: once if they are equal, and not at all if unknown."""
     if loss.has_declared_sla and loss.down is not None:
         return [show(loss.down[1], "s")]  # a contract is exact, so it has the same digits as in `check`
     return list(dict.fromkeys(map(rough_time, loss.down or ())))

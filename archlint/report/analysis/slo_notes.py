@@ -111,13 +111,14 @@ def _improvement_notes(flow: FlowSloResult) -> Iterator[str]:
 
 
 def _missing_data_notes(flow: FlowSloResult) -> Iterator[str]:
+    """Yield a note for each gap in the input that makes the flow's estimate less precise."""
     if flow.too_few_requests:
         names = listed_names(flow.too_few_requests, most=3)
         yield f"{names} had no failures, but too few requests to measure availability, so this is an estimate"
     if has_unknown_parts(flow):
-        is_open = flow.met is None and flow.availability is not None
-        decides = is_open and flow.rests_on is None and not is_uncertain_only_by_risks(flow)
-        purpose = "To find out whether the SLO is met" if decides else "For a more precise estimate"
+        is_uncertain = flow.met is None and flow.availability is not None
+        fields_would_decide = is_uncertain and flow.rests_on is None and not is_uncertain_only_by_risks(flow)
+        purpose = "To find out whether the SLO is met" if fields_would_decide else "For a more precise estimate"
         yield f"{purpose}, set {listed_fields(flow.missing, most=6)}"
     if fields := missing_recovery_times(flow):
         yield f"To estimate how often outages happen, set the recovery time in {listed_fields(fields, most=6)}"
@@ -142,8 +143,12 @@ def _sla_notes(flow: FlowSloResult) -> Iterator[str]:
 def _common_cause_notes(flow: FlowSloResult) -> Iterator[str]:
     """Yield the availability with correlated failures, if they change it."""
     value = round_near_target(flow.with_common_causes, flow.availability)
-    misses = ", which misses the SLO" if flow.met and flow.with_common_causes < (flow.availability or 0) else ""
-    if value == round_near_target(flow.expected[1], flow.availability) or value.bound is Bound.OVER:
+    _, best_expected = flow.expected
+    if value == round_near_target(best_expected, flow.availability):
         return
+    if value.bound is Bound.OVER:  # it still rounds to 100%
+        return
+    target = flow.availability or 0
+    misses = ", which misses the SLO" if flow.met and flow.with_common_causes < target else ""
     bound = " at best" if has_unknown_parts(flow) else ""
     yield f"If 1 in 10 failures hits all replicas at once, availability is {value.text}{bound}{misses}"

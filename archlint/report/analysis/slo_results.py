@@ -50,6 +50,7 @@ def worst_verdict(flow: FlowSloResult) -> Cell:
     verdicts = [result.verdict for result in (availability_result(flow), *target_results(flow))]
     if flow.saturated:
         verdicts.append(UNCERTAIN)
+    # `SUMMARIES` lists the verdicts from worst to best.
     return next((verdict for verdict in SUMMARIES if verdict in verdicts), NO_SLO)
 
 
@@ -77,6 +78,7 @@ def has_unknown_parts(flow: FlowSloResult) -> bool:
 
 
 def _has_uncounted_risks(flow: FlowSloResult) -> bool:
+    """Return whether requests may fail for a reason that the availability estimate excludes, such as overload."""
     if any(not overload.is_in_background for overload in flow.peak_overloads):
         return True
     return any((flow.saturated, flow.throttled, flow.promising_less, flow.hanging, flow.timing_out, flow.overloading))
@@ -84,8 +86,12 @@ def _has_uncounted_risks(flow: FlowSloResult) -> bool:
 
 def is_uncertain_only_by_risks(flow: FlowSloResult) -> bool:
     """Return whether the estimate meets the SLO, and only a risk that it excludes keeps the verdict open."""
-    estimate_is_enough = flow.availability is not None and flow.expected[0] >= flow.availability
-    return flow.met is None and flow.rests_on is None and estimate_is_enough and _has_uncounted_risks(flow)
+    lowest_expected, _ = flow.expected
+    target = flow.availability
+    estimate_is_enough = target is not None and lowest_expected >= target
+    is_uncertain = flow.met is None
+    depends_on_rough_rates = flow.rests_on is not None
+    return is_uncertain and not depends_on_rough_rates and estimate_is_enough and _has_uncounted_risks(flow)
 
 
 def rounded_estimate(flow: FlowSloResult) -> RoundedAvailability:
@@ -154,7 +160,7 @@ def budget_result(flow: FlowSloResult) -> SloRow:
     allowed = _allowed_downtime(flow)
     # Rounding must not make a narrow miss or pass look like a tie.
     precise = allowed is not None and _minutes(allowed) in (_minutes(least), _minutes(most))
-    if flow.expected[0]:
+    if lowest:
         expected = _format_range(_minutes(end, precise=precise) for end in (least, most))
     else:
         expected = f"at least {_minutes(least, precise=precise)}"
@@ -202,6 +208,7 @@ def target_results(flow: FlowSloResult) -> Iterator[SloRow]:
 
 
 def lacks_latencies(latency: Latency) -> bool:
+    """Return whether neither a lower nor an upper bound of the latency is known."""
     return latency.most is None and not latency.least
 
 
@@ -238,10 +245,12 @@ def windows_met_text(flow: FlowSloResult) -> str:
     if flow.kept is None or _is_chance_too_wide(flow):
         return ""
     low, high = map(chance_text, flow.kept)
-    has_no_lower_bound = not flow.expected[0] or (low == "0%" and high != "0%")
+    lowest_availability, _ = flow.expected
+    has_no_lower_bound = not lowest_availability or (low == "0%" and high != "0%")
     if has_no_lower_bound:
         return f"at most {high}"
-    if low != high and high == chance_text(1.0):
+    has_no_upper_bound = high == chance_text(1.0)
+    if low != high and has_no_upper_bound:
         return f"at least {low}"
     return _format_range((low, high))
 
@@ -278,15 +287,16 @@ def _windows_text(flow: FlowSloResult) -> str:
 def outage_cases(flow: FlowSloResult) -> list[str]:
     """Return the outage rate and average length. Without recovery times: few long outages, and many short ones."""
     allowed = _allowed_downtime(flow)
-    if allowed is None or flow.spends is None or not flow.breaks[1] or has_unknown_parts(flow):
+    fewest_per_year, most_per_year = flow.breaks
+    if allowed is None or flow.spends is None or not most_per_year:
         return []
-    if _is_outage_rate_too_wide(flow):
+    if has_unknown_parts(flow) or _is_outage_rate_too_wide(flow):
         return []
-    cases = (
-        f"{_format_outage_rate(rate)} (average {_minutes(share * allowed)})"
-        for rate, share in zip(flow.breaks, reversed(flow.spends), strict=True)
-    )
-    return list(dict.fromkeys(cases))
+    # `spends` is the length of an average outage, as a multiple of the allowed downtime.
+    shortest, longest = flow.spends
+    few_long = f"{_format_outage_rate(fewest_per_year)} (average {_minutes(longest * allowed)})"
+    many_short = f"{_format_outage_rate(most_per_year)} (average {_minutes(shortest * allowed)})"
+    return [few_long] if few_long == many_short else [few_long, many_short]
 
 
 def downtime_sources(flow: FlowSloResult) -> SloRow:

@@ -17,11 +17,12 @@ def rough_time(seconds: float) -> str:
     if seconds < 1:
         return "0s" if seconds < 1e-3 else "1s"
     value = seconds
-    for unit, size in _UNITS:
-        if value < size * 0.995 or unit == "d":
+    for unit, per_next_unit in _UNITS:
+        fits_unit = value < per_next_unit * 0.995  # 59.8s is shown as 1m
+        if fits_unit or unit == "d":
             text = f"{value:.0f}" if value >= 9.95 else f"{value:.1f}".removesuffix(".0")
             return f"{text}{unit}"
-        value /= size
+        value /= per_next_unit
     raise AssertionError
 
 

@@ -48,35 +48,43 @@ def with_even_groups(graph: Graph) -> Graph:
 
 
 def _groups_by_deployment(
-    parts: Sequence[GraphNode], holders: tuple[str, ...] = ()
+    parts: Sequence[GraphNode], shared_path: tuple[str, ...] = ()
 ) -> Iterator[tuple[str, Sequence[GraphNode]]]:
     """Yield the name and members of groups of parts that are deployed together.
 
-    `holders` is the deployment path that all the parts share. A group is named after its last two steps.
+    `shared_path` is the deployment path that all the parts share. A group is named after its last two steps.
     """
-    inside: dict[tuple[str, ...], list[GraphNode]] = {}
+    parts_by_subpath: dict[tuple[str, ...], list[GraphNode]] = {}
     for part in parts:
-        inside.setdefault(part.deployed_in[: len(holders) + 1], []).append(part)
-    is_divided = len(parts) > MAX_MEMBERS or not holders
-    subgroups = {
-        path: members for path, members in inside.items() if path != holders and len(members) >= MIN_DEPLOYED_TOGETHER
-    }
-    subgroups = subgroups if is_divided else {}
+        parts_by_subpath.setdefault(part.deployed_in[: len(shared_path) + 1], []).append(part)
+    subgroups: dict[tuple[str, ...], list[GraphNode]] = {}
+    # The top level is always divided, and a deeper one only if it is too large.
+    if not shared_path or len(parts) > MAX_MEMBERS:
+        subgroups = {
+            path: members
+            for path, members in parts_by_subpath.items()
+            if path != shared_path and len(members) >= MIN_DEPLOYED_TOGETHER
+        }
     for path, members in subgroups.items():
         yield from _groups_by_deployment(members, path)
-    if rest := [part for path, members in inside.items() if path not in subgroups for part in members]:
-        yield "/".join(holders[-2:]) or OTHERS, rest
+    if rest := [part for path, members in parts_by_subpath.items() if path not in subgroups for part in members]:
+        yield "/".join(shared_path[-2:]) or OTHERS, rest
 
 
 def _groups_by_calls(calls: Calls[str]) -> Iterator[tuple[str, Sequence[str]]]:
-    """Yield the name and members of groups, in which each component stays with its caller nearest to an entry."""
-    callers = reachable(calls, [name for name in calls if not calls.predecessors(name)])
+    """Cut the call graph into subtrees of at least `MIN_MEMBERS` components, and yield their names and members.
+
+    A component's parent is the caller that is nearest to an entry point. What is left over forms the group `OTHERS`.
+    """
+    parent_of = reachable(calls, [name for name in calls if not calls.predecessors(name)])
     for name in calls:  # add the cycles that no entry reaches
-        if name not in callers:
-            callers |= {member: caller for member, caller in reachable(calls, [name]).items() if member not in callers}
+        if name not in parent_of:
+            parent_of |= {
+                member: caller for member, caller in reachable(calls, [name]).items() if member not in parent_of
+            }
     ungrouped_by_caller: dict[str | None, list[str]] = {}
     # Work from the leaves up. A subtree becomes a group once it is large enough, or else joins its caller.
-    for name, caller in reversed(callers.items()):
+    for name, caller in reversed(parent_of.items()):
         members = [name, *ungrouped_by_caller.pop(name, ())]
         if len(members) < MIN_MEMBERS:
             ungrouped_by_caller[caller] = [*members, *ungrouped_by_caller.get(caller, ())]

@@ -43,17 +43,24 @@ def size_of(part: GraphNode, display: DisplayMode) -> Size:
     counts_width = 0.0
     if not display.shows_failure:
         counts_width = _marks_width(part) + (8 if part.kind == "broker" else 0)
-    if display.flat:
-        return min(MAX_WIDTH, max(MIN_WIDTH - 24, text_width(part.name) + 26 + counts_width)), FLAT + lid_height(
-            part.kind
-        )
-    status_width = text_width(_status_text(part, display), 11) + 4 + counts_width
-    return min(MAX_WIDTH, max(MIN_WIDTH, text_width(part.name) + 20, status_width + 20)), HEIGHT + lid_height(part.kind)
+    name_width = text_width(part.name)
+    if display.flat:  # one row, with the finding counts beside the name
+        width = max(MIN_WIDTH - 24, name_width + 26 + counts_width)
+        height = FLAT
+    else:  # two rows, with the counts beside the status
+        padding = 20
+        status_width = text_width(_status_text(part, display), size=11) + 4 + counts_width
+        width = max(MIN_WIDTH, name_width + padding, status_width + padding)
+        height = HEIGHT
+    return min(MAX_WIDTH, width), height + lid_height(part.kind)
 
 
 def room_for_name(part: GraphNode, display: DisplayMode, size: Size) -> float:
     """Return the width in pixels that is available for a component's name."""
-    return size[0] - 20 - (_marks_width(part) if display.flat else 0)
+    width, _ = size
+    padding = 20
+    # A flat box has no status line, so the finding counts share the name's row.
+    return width - padding - (_marks_width(part) if display.flat else 0)
 
 
 def draw_component(part: GraphNode, label: str, display: DisplayMode, size: Size, corner: Point) -> str:
@@ -63,14 +70,10 @@ def draw_component(part: GraphNode, label: str, display: DisplayMode, size: Size
     unaffected_style = "quiet" if display.shows_failure else ""
     style = _CLASSES.get(part.state, "late") if part.state else unaffected_style
     status = _status_text(part, display)
-    findings = f"{counted(part.errors, 'error')}, {counted(part.warnings, 'warning')}"
-    counts = f"; {findings}" if part.errors or part.warnings else ""
-    facts = f"{part.name}, {kind_and_place(part)}"
-    if status:
-        facts += f"; {_status_text(part, display, ' used at peak')}"
+    tooltip = _tooltip(part, display)
     elements = [
         f'<g class="{style}" data-name="{escape(part.name)}" transform="translate({corner[0]:.1f} {corner[1]:.1f})">',
-        f'<title>{escape(facts + counts)}</title><path class="shape" d="{outline(part.kind, width, height)}"/>',
+        f'<title>{escape(tooltip)}</title><path class="shape" d="{outline(part.kind, width, height)}"/>',
         f'<text class="name" x="10" y="{19 + lid_offset:g}">{escape(label)}</text>',
     ]
     if not display.flat:
@@ -78,11 +81,20 @@ def draw_component(part: GraphNode, label: str, display: DisplayMode, size: Size
     if not display.shows_failure:
         elements += _draw_finding_counts(part, width, (10.0 if display.flat else 25.5) + lid_offset)
         if part.used is not None:
-            length = max(1.0, (width - 20) * min(part.used, 1.0))
+            bar_length = max(1.0, (width - 20) * min(part.used, 1.0))
             elements.append(
-                f'<path class="use{" over" if part.used > 1 else ""}" d="M10 {40 + lid_offset:g}h{length:.1f}"/>'
+                f'<path class="use{" over" if part.used > 1 else ""}" d="M10 {40 + lid_offset:g}h{bar_length:.1f}"/>'
             )
     return "".join(elements) + "</g>"
+
+
+def _tooltip(part: GraphNode, display: DisplayMode) -> str:
+    text = f"{part.name}, {kind_and_place(part)}"
+    if status := _status_text(part, display, usage_label=" used at peak"):
+        text += f"; {status}"
+    if part.errors or part.warnings:
+        text += f"; {counted(part.errors, 'error')}, {counted(part.warnings, 'warning')}"
+    return text
 
 
 def _status_text(part: GraphNode, display: DisplayMode, usage_label: str = "") -> str:

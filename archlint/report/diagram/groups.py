@@ -17,12 +17,12 @@ from archlint.report.diagram.shapes import glyph, sign, text_width
 from archlint.report.diagram.tracks import Point
 from archlint.report.style import escape_html as escape
 
-HEAD, ROW, PAD = 46.0, 18.0, 12.0
-ROWS = 9
+HEADER_HEIGHT, ROW_HEIGHT, PAD = 46.0, 18.0, 12.0
+ROWS_PER_COLUMN = 9
 """The number of members in a column before another column begins."""
-WIDEST, TITLE, EVEN = 250.0, 260.0, 384.0
+MAX_COLUMN_WIDTH, MAX_TITLE_WIDTH, GRID_CARD_WIDTH = 250.0, 260.0, 384.0
 """In pixels: the maximum widths of a column of members and of a group's name, and the width of a group in a grid."""
-MARKS, WORD = 34.0, 64.0
+ICONS_WIDTH, LIST_LABEL_WIDTH = 34.0, 64.0
 """In pixels: the room for a member's shape and sign, and for the word before a list."""
 SMALL_FONT = 11.5
 
@@ -52,15 +52,18 @@ class Card:
 
     @property
     def size(self) -> Size:
-        return self.width, HEAD + (self.rows + len(self.lists)) * ROW + (PAD if self.lists else 0) + PAD / 2
+        row_count = self.rows + len(self.lists)  # the members, then the groups that it calls
+        separator = PAD if self.lists else 0
+        height = HEADER_HEIGHT + row_count * ROW_HEIGHT + separator + PAD / 2
+        return self.width, height
 
 
 def cards(groups: Groups, max_columns: int) -> list[Card]:
     """Return a card for each group, as wide as its names need, with at most `max_columns` columns."""
-    titles = shorten_names(dict.fromkeys(groups, TITLE), 16)
+    titles = shorten_names(dict.fromkeys(groups, MAX_TITLE_WIDTH), 16)
     group_cards = []
     for name, parts in groups.items():
-        columns = min(max_columns, math.ceil(len(parts) / ROWS))
+        columns = min(max_columns, math.ceil(len(parts) / ROWS_PER_COLUMN))
         header_width = text_width(titles[name], 16) + text_width(_summary_text(parts), SMALL_FONT) + PAD
         group_cards.append(
             Card(name, titles[name], parts, columns, max(header_width, columns * _column_width(parts)) + 2 * PAD)
@@ -70,10 +73,11 @@ def cards(groups: Groups, max_columns: int) -> list[Card]:
 
 def listing_cards(groups: Groups, lines: Sequence[Line]) -> list[Card]:
     """Return cards of equal width, each of which lists its lines to other groups as text."""
-    inner_width = EVEN - 2 * PAD
-    titles = shorten_names(
-        {name: inner_width - text_width(_summary_text(parts), SMALL_FONT) - PAD for name, parts in groups.items()}, 16
-    )
+    inner_width = GRID_CARD_WIDTH - 2 * PAD
+    title_widths = {
+        name: inner_width - text_width(_summary_text(parts), SMALL_FONT) - PAD for name, parts in groups.items()
+    }
+    titles = shorten_names(title_widths, size=16)
     order = {name: number for number, name in enumerate(groups)}
     leaving: dict[str, list[Line]] = {name: [] for name in groups}
     for line in sorted(lines, key=lambda line: order[line.target]):
@@ -81,7 +85,9 @@ def listing_cards(groups: Groups, lines: Sequence[Line]) -> list[Card]:
     group_cards = []
     for name, parts in groups.items():
         columns = min(len(parts), max(2, int(inner_width // _column_width(parts))))
-        group_cards.append(Card(name, titles[name], parts, columns, EVEN, tuple(_target_rows(leaving[name], titles))))
+        group_cards.append(
+            Card(name, titles[name], parts, columns, GRID_CARD_WIDTH, tuple(_target_rows(leaving[name], titles)))
+        )
     return group_cards
 
 
@@ -90,7 +96,7 @@ def _target_rows(lines: Sequence[Line], titles: Mapping[str, str]) -> Iterator[t
     for style in styles_of(lines):
         row, *others = (titles[line.target] for line in lines if line.style == style)
         for title in others:
-            if text_width(f"{row} · {title}", 11) > EVEN - 2 * PAD - WORD:
+            if text_width(f"{row} · {title}", 11) > GRID_CARD_WIDTH - 2 * PAD - LIST_LABEL_WIDTH:
                 yield style, row
                 row = title
             else:
@@ -100,7 +106,7 @@ def _target_rows(lines: Sequence[Line], titles: Mapping[str, str]) -> Iterator[t
 
 
 def _column_width(parts: Sequence[GraphNode]) -> float:
-    return min(WIDEST, max(text_width(part.name, SMALL_FONT) for part in parts) + MARKS + 4)
+    return min(MAX_COLUMN_WIDTH, max(text_width(part.name, SMALL_FONT) for part in parts) + ICONS_WIDTH + 4)
 
 
 def _highest_utilisation(parts: Sequence[GraphNode]) -> float | None:
@@ -115,7 +121,9 @@ def _summary_text(parts: Sequence[GraphNode]) -> str:
 
 def member_labels(group_cards: Sequence[Card]) -> dict[str, str]:
     """Return the label of each member of all cards, shortened to fit its column."""
-    return shorten_names({part.name: card.column - MARKS for card in group_cards for part in card.parts}, SMALL_FONT)
+    return shorten_names(
+        {part.name: card.column - ICONS_WIDTH for card in group_cards for part in card.parts}, SMALL_FONT
+    )
 
 
 def draw_group(card: Card, labels: Mapping[str, str], corner: Point, *, shows_failure: bool) -> str:
@@ -134,14 +142,14 @@ def draw_group(card: Card, labels: Mapping[str, str], corner: Point, *, shows_fa
         elements.append(f'<path class="use{" over" if fullest > 1 else ""}" d="M{PAD:g} 34.5h{length:.1f}"/>')
     for place, part in enumerate(card.parts):
         column, row = divmod(place, card.rows)
-        position = PAD + column * card.column, HEAD + row * ROW
+        position = PAD + column * card.column, HEADER_HEIGHT + row * ROW_HEIGHT
         elements.append(_draw_member(part, labels[part.name], position, shows_failure=shows_failure))
     return "".join([*elements, *_draw_target_rows(card), "</g>"])
 
 
 def _draw_target_rows(card: Card) -> Iterator[str]:
     """Yield the SVG of the rows at the bottom of a card, which list the groups that it calls."""
-    top = HEAD + card.rows * ROW
+    top = HEADER_HEIGHT + card.rows * ROW_HEIGHT
     if card.lists:
         yield f'<path class="rule" d="M0 {top + 1:g}h{card.width:g}"/>'
     for number, (style, text) in enumerate(card.lists):
@@ -150,9 +158,9 @@ def _draw_target_rows(card: Card) -> Iterator[str]:
         label = "calls" if style == "call" else style
         word = "" if continues else f'<text y="9">{label}</text>'
         yield (
-            f'<g data-style="{style}" transform="translate({PAD:g} {top + PAD + number * ROW:g})">'
+            f'<g data-style="{style}" transform="translate({PAD:g} {top + PAD + number * ROW_HEIGHT:g})">'
             f"<title>{escape(card.name)} {VERBS[style]} these groups</title>{word}"
-            f'<text class="member" x="{WORD:g}" y="9">{escape(text)}</text></g>'
+            f'<text class="member" x="{LIST_LABEL_WIDTH:g}" y="9">{escape(text)}</text></g>'
         )
 
 

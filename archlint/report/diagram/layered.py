@@ -27,11 +27,11 @@ Tracks: TypeAlias = Mapping[int, Mapping[Link, int]]
 """The track of each link, by the column on its left."""
 
 
-JOINT = 7.0
+JOINT_OFFSET = 7.0
 """Pixels behind the edge of a waypoint at which lines join."""
-ARROW = 10.0
+ARROWHEAD_ROOM = 10.0
 """More pixels behind a column at which lines come back, so that their arrowheads stand clear of other lines."""
-ROOM, JOINING = 8.0, 4
+HEIGHT_PER_LINK, MAX_SPACED_LINKS = 8.0, 4
 """Height of a waypoint for each line that joins there, and for how many lines at most."""
 
 
@@ -81,27 +81,35 @@ def layout(
     """
     gaps = gaps or Gaps()
     lane: dict[Node, str] = {node: "" if lanes is None else lanes[node] for node in sizes}
-    order = list(dict.fromkeys(lane.values()))
+    lane_order = list(dict.fromkeys(lane.values()))
+
+    # 1. Assign columns. An edge becomes one link per gap, with a waypoint in each column that it passes.
     column = columns(list(sizes), edges, first)
     edges_by_link = routes(edges, kinds, column)
     links = list(edges_by_link)
     size: dict[Node, Size] = dict(sizes.items())
-    for waypoint, joining in Counter(link.right for link in links).items():
+    for waypoint, incoming_links in Counter(link.right for link in links).items():
         if isinstance(waypoint, Waypoint):
             column[waypoint] = waypoint.column
             lane[waypoint] = lane[waypoint.to]
-            size[waypoint] = (0, ROOM * min(joining, JOINING))
+            size[waypoint] = (0, HEIGHT_PER_LINK * min(incoming_links, MAX_SPACED_LINKS))
+
+    # 2. Order each column to reduce crossings, and give each node its y.
     pairs = list(dict.fromkeys((link.left, link.right) for link in links))
-    ranks = order_columns(column, lane, pairs, order)
-    y, bands = levels(ranks, size, lane, pairs, order, gaps)
+    ranks = order_columns(column, lane, pairs, lane_order)
+    y, bands = levels(ranks, size, lane, pairs, lane_order, gaps)
+
+    # 3. Choose where each link meets its nodes (ports), and where it runs vertically (tracks).
     trunks = trunks_of(links, size)
     ports = ports_of(links, y, size)
     tracks = _assign_tracks(trunks, column, ports, y, size)
+
+    # 4. Give each node its x, with room for the tracks and the lane labels.
     first_have_own_column = len(ranks) > 1 and set(ranks[0]) <= set(first)
     label_column = 1 if first_have_own_column else 0
-    label_widths = {bands[name][0] - gaps.lane / 2: width for name, width in (labels or {}).items()}
+    label_width_by_y = {bands[name][0] - gaps.lane / 2: width for name, width in (labels or {}).items()}
     x, turns, width = _horizontal_positions(
-        ranks, tracks, size, gaps, label_column, _widest_crossed_labels(tracks, ports, label_widths)
+        ranks, tracks, size, gaps, label_column, _widest_crossed_labels(tracks, ports, label_width_by_y)
     )
     left = x[ranks[label_column][0]]
     points = _link_points(ports, turns, x, size)
@@ -110,7 +118,7 @@ def layout(
         [_piece_of_link(link, edges_by_link[link], points[link], trunks[link]) for link in links],
         bands,
         left,
-        max(width, left + max(label_widths.values(), default=0.0)),
+        max(width, left + max(label_width_by_y.values(), default=0.0)),
         max((bottom for _, bottom in bands.values()), default=0),
     )
 
@@ -148,30 +156,38 @@ def _widest_crossed_labels(tracks: Tracks, ports: Ports, labels: Mapping[float, 
 
 
 def _horizontal_positions(
-    ranks: Sequence[Sequence[Node]],
+    nodes_by_column: Sequence[Sequence[Node]],
     tracks: Tracks,
     size: Mapping[Node, Size],
     gaps: Gaps,
     label_column: int,
-    crossed: Mapping[int, float],
+    label_clearance: Mapping[int, float],
 ) -> tuple[dict[Node, float], dict[Link, float], float]:
     """Return the left edge of each node, the x at which each link turns, and the total width.
 
-    Lane labels start at `label_column`. `crossed` has, for each column, the label width that its lines must clear.
+    Lane labels start at `label_column`. `label_clearance` has, for each column, the label width to keep clear.
     """
     x = dict[Node, float]()
     turns = dict[Link, float]()
     left = 0.0
-    for number, rank in enumerate(ranks):
-        x.update(dict.fromkeys(rank, left))
-        left += max(size[node][0] for node in rank)
+    for number, nodes in enumerate(nodes_by_column):
+        x.update(dict.fromkeys(nodes, left))
+        column_width = max(size[node][0] for node in nodes)
+        left += column_width
         if number >= label_column:
-            left = max(left, x[ranks[label_column][0]] + crossed.get(number, 0.0))
-        if number < len(ranks) - 1:
-            track_by_link = tracks.get(number, {})
-            left += ARROW if any(link.back and not isinstance(link.left, Waypoint) for link in track_by_link) else 0.0
-            turns.update({link: left + gaps.gutter / 2 + track * gaps.track for link, track in track_by_link.items()})
-            left += gaps.gutter + max(track_by_link.values(), default=0) * gaps.track
+            labels_start = x[nodes_by_column[label_column][0]]
+            left = max(left, labels_start + label_clearance.get(number, 0.0))
+        if number == len(nodes_by_column) - 1:
+            break
+
+        # In the gap before the next column, each link runs vertically on a numbered track.
+        track_by_link = tracks.get(number, {})
+        has_arrowhead = any(link.back and not isinstance(link.left, Waypoint) for link in track_by_link)
+        if has_arrowhead:
+            left += ARROWHEAD_ROOM
+        for link, track in track_by_link.items():
+            turns[link] = left + gaps.gutter / 2 + track * gaps.track
+        left += gaps.gutter + max(track_by_link.values(), default=0) * gaps.track
     return x, turns, left
 
 
@@ -182,12 +198,17 @@ def _link_points(
     exit_y_by_node = {link.left: start_y for link, (start_y, _) in ports.items()}
     points = {}
     for link, (start_y, end_y) in ports.items():
-        left = x[link.left] + (2 * JOINT if isinstance(link.left, Waypoint) else size[link.left][0])
+        left = x[link.left] + (2 * JOINT_OFFSET if isinstance(link.left, Waypoint) else size[link.left][0])
         right = x[link.right]
         points[link] = [(left, start_y), (turns[link], start_y), (turns[link], end_y)]
         if isinstance(link.right, Waypoint):
+            # All links that enter a waypoint bend to the height of the one link that leaves it.
             exit_y = exit_y_by_node[link.right]
-            points[link] += (right + JOINT, end_y), (right + JOINT, exit_y), (right + 2 * JOINT, exit_y)
+            points[link] += (
+                (right + JOINT_OFFSET, end_y),
+                (right + JOINT_OFFSET, exit_y),
+                (right + 2 * JOINT_OFFSET, exit_y),
+            )
         else:
             points[link].append((right, end_y))
     return points
@@ -195,6 +216,11 @@ def _link_points(
 
 def _piece_of_link(link: Link, edges: Sequence[int], points: list[Point], trunk: Trunk) -> LineSegment:
     """Return a link as a piece to draw, with its points in the direction of the call."""
-    arrives = not isinstance(link.left if link.back else link.right, Waypoint)
-    # Lines merge at their end if the shared node is their target: on the right, or on the left for a back link.
-    return LineSegment(tuple(edges), points[::-1] if link.back else points, arrives, joins=trunk.gathers != link.back)
+    if link.back:  # the call runs from right to left
+        destination = link.left
+        points = points[::-1]
+        shares_destination = not trunk.gathers
+    else:
+        destination = link.right
+        shares_destination = trunk.gathers  # a gathering trunk's links share their right node
+    return LineSegment(tuple(edges), points, arrives=not isinstance(destination, Waypoint), joins=shares_destination)

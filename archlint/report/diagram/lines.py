@@ -60,14 +60,16 @@ def draw_lines(lines: Sequence[Line], pieces: Iterable[LineSegment], hit: Collec
 
     `hit` has the components that a failure affects. Segments between them come last, so they are drawn on top.
     """
-    lower = list[str]()
-    upper = list[str]()
+    background = list[str]()
+    foreground = list[str]()
     callers = [escape(line.source) for line in lines]
     failed = {edge for edge, line in enumerate(lines) if line.source in hit and line.target in hit}
     for piece in pieces:
-        style = lines[piece.edges[0]].style
-        target = escape(lines[piece.edges[0]].target)
-        sources = dict.fromkeys(map(callers.__getitem__, piece.edges))
+        # The lines that share a segment have the same style and target.
+        first_line = lines[piece.edges[0]]
+        style = first_line.style
+        target = escape(first_line.target)
+        sources = dict.fromkeys([callers[edge] for edge in piece.edges])
         failing = bool(failed) and not failed.isdisjoint(piece.edges)
         state = ""
         if hit:
@@ -75,11 +77,12 @@ def draw_lines(lines: Sequence[Line], pieces: Iterable[LineSegment], hit: Collec
         subject = (
             f"{next(iter(sources))} {VERBS[style]}" if len(sources) == 1 else f"{len(sources)} components ({style}) to"
         )
-        head = f' marker-end="url(#{_arrowhead_name(style)}{number})"' if piece.arrives else ""
+        arrowhead = f' marker-end="url(#{_arrowhead_name(style)}{number})"' if piece.arrives else ""
         # The dashes of overlapping lines must line up, or they fill each other's gaps.
-        phase = f' stroke-dashoffset="-{path_length(piece.points):.1f}"' if piece.joins else ""
-        (upper if failing else lower).append(
+        dash_offset = f' stroke-dashoffset="-{path_length(piece.points):.1f}"' if piece.joins else ""
+        layer = foreground if failing else background
+        layer.append(
             f'<path class="edge {style}{state}" data-from="{" ".join(sources)}" data-to="{target}" '
-            f'd="{path(piece.points)}"{phase}{head}><title>{subject} {target}</title></path>'
+            f'd="{path(piece.points)}"{dash_offset}{arrowhead}><title>{subject} {target}</title></path>'
         )
-    return lower + upper
+    return background + foreground

@@ -8,7 +8,7 @@ from os.path import commonprefix
 
 from archlint.report.diagram.shapes import text_width
 
-GAP = "…"
+ELLIPSIS = "…"
 
 
 def shorten_names(rooms: Mapping[str, float], size: float) -> dict[str, str]:
@@ -27,13 +27,19 @@ def shorten_names(rooms: Mapping[str, float], size: float) -> dict[str, str]:
     for names in (names for names in names_by_label.values() if len(names) > 1):
         first_difference = len(commonprefix(names))  # noqa: RUF071
         labels.update({name: _shorten_around(name, first_difference, rooms[name], size) for name in names})
+    _number_duplicates(labels, rooms, size)
+    return labels
+
+
+def _number_duplicates(labels: dict[str, str], rooms: Mapping[str, float], size: float) -> None:
+    """Replace each shortened label that several names share with a numbered one that fits its width in `rooms`."""
     counts = Counter(labels.values())
     number = 0
     for name, text in labels.items():
         if counts[text] > 1 and text != name:
             number += 1
-            labels[name] = f"{cut_middle(name, rooms[name] - text_width(f' ({number})', size), size)} ({number})"
-    return labels
+            suffix = f" ({number})"
+            labels[name] = cut_middle(name, rooms[name] - text_width(suffix, size), size) + suffix
 
 
 def _word_starts(name: str) -> list[int]:
@@ -46,7 +52,7 @@ def _drop_shared_prefix(name: str, prefix_counts: Mapping[str, int], room: float
     text = name
     for offset in _word_starts(name):
         if text_width(text, size) > room + 1 and prefix_counts[name[:offset]] > 1:
-            text = GAP + name[offset:]
+            text = ELLIPSIS + name[offset:]
     return text
 
 
@@ -57,16 +63,17 @@ def cut_middle(text: str, room: float, size: float) -> str:
     """
     if text_width(text, size) <= room + 1:
         return text
-    room -= text_width(GAP, size)
+    room -= text_width(ELLIPSIS, size)
     end = _prefix_that_fits(text[::-1], room / 2, size)[::-1]
-    return _prefix_that_fits(text, room - text_width(end, size), size) + GAP + end
+    return _prefix_that_fits(text, room - text_width(end, size), size) + ELLIPSIS + end
 
 
 def _shorten_around(name: str, offset: int, room: float, size: float) -> str:
     """Shorten a name to its start and the word that contains the character at `offset`."""
-    word_start = max(offset - 3, *(name.rfind(mark, 0, offset) + 1 for mark in "-_./ "))
+    after_separator = max(name.rfind(separator, 0, offset) + 1 for separator in "-_./ ")
+    word_start = max(offset - 3, after_separator)  # in a long word, keep only three characters before `offset`
     start = _prefix_that_fits(name[:word_start], room / 3, size)
-    start += GAP if len(start) < word_start else ""
+    start += ELLIPSIS if len(start) < word_start else ""
     return start + cut_middle(name[word_start:], room - text_width(start, size), size)
 
 

@@ -8,7 +8,15 @@ from archlint.queries.graph import OUTSIDE, USERS, Graph, GraphNode, Line
 from archlint.records import replace
 from archlint.report.diagram.columns import Node, columns
 from archlint.report.diagram.drawing import Drawing
-from archlint.report.diagram.groups import EVEN, Card, Groups, cards, draw_group, listing_cards, member_labels
+from archlint.report.diagram.groups import (
+    GRID_CARD_WIDTH,
+    Card,
+    Groups,
+    cards,
+    draw_group,
+    listing_cards,
+    member_labels,
+)
 from archlint.report.diagram.layered import layout
 from archlint.report.diagram.levels import Gaps
 from archlint.report.diagram.lines import draw_lines
@@ -16,15 +24,19 @@ from archlint.report.diagram.tracks import Point
 
 SCREEN, PAGE = 1800.0, 1300.0
 """The maximum width in pixels of a picture of groups: on its own, and inside a page."""
-LINES_A_GROUP, MOST_LINES = 2.5, 60
+MAX_LINES_PER_GROUP, MOST_LINES = 2.5, 60
 """With more lines than these, a reader cannot follow them."""
 GAPS = Gaps(row=24, gutter=34, track=8)
 SPACE = 16.0
 
-INNER = "Dependencies within a group are hidden. To see a component's neighbours, run archlint graph --around NAME."
-JOINED = "Arrows connect whole groups, not individual components."
-WEAKER = "If a group has a required call to another group, its other arrows to that group are hidden."
-LISTED = "The arrows between groups don't fit on screen, so each group lists their targets below its components."
+INNER_LINES_NOTE = (
+    "Dependencies within a group are hidden. To see a component's neighbours, run archlint graph --around NAME."
+)
+GROUP_ARROWS_NOTE = "Arrows connect whole groups, not individual components."
+HIDDEN_ARROWS_NOTE = "If a group has a required call to another group, its other arrows to that group are hidden."
+LISTED_TARGETS_NOTE = (
+    "The arrows between groups don't fit on screen, so each group lists their targets below its components."
+)
 
 
 def draw_by_groups(graph: Graph, room: float) -> Drawing:
@@ -52,9 +64,10 @@ def _lines_between_groups(graph: Graph) -> list[Line]:
 
 def _draw_with_lines(groups: Groups, all_lines: Sequence[Line], room: float, *, shows_failure: bool) -> Drawing | None:
     """Draw the groups with lines between them. Return None if there are too many lines or the layout does not fit."""
+    # A required call between two groups hides the weaker lines between them.
     calls = {(line.source, line.target) for line in all_lines if line.style == "call"}
     lines = [line for line in all_lines if line.style == "call" or (line.source, line.target) not in calls]
-    if len(lines) > min(MOST_LINES, LINES_A_GROUP * len(groups)):
+    if len(lines) > min(MOST_LINES, MAX_LINES_PER_GROUP * len(groups)):
         return None
     edges = [(line.source, line.target) for line in lines]
     styles = [line.style for line in lines]
@@ -66,10 +79,14 @@ def _draw_with_lines(groups: Groups, all_lines: Sequence[Line], room: float, *, 
         # A narrow tower of groups fits a screen no better than a wide row.
         if placed.width <= room and placed.height <= room:
             body = [
-                *draw_lines(lines, placed.pieces, (), ""),
+                *draw_lines(lines, placed.pieces, hit=(), number=""),
                 *_draw_cards(group_cards, placed.corners, shows_failure=shows_failure),
             ]
-            notes = (JOINED, INNER) if len(lines) == len(all_lines) else (JOINED, WEAKER, INNER)
+            notes = (
+                (GROUP_ARROWS_NOTE, INNER_LINES_NOTE)
+                if len(lines) == len(all_lines)
+                else (GROUP_ARROWS_NOTE, HIDDEN_ARROWS_NOTE, INNER_LINES_NOTE)
+            )
             return Drawing(body, lines, placed.width, 0.0, placed.height, notes)
     return None
 
@@ -79,14 +96,14 @@ def _draw_in_grid(groups: Groups, lines: Sequence[Line], room: float, *, shows_f
     column = columns(list(groups), [(line.source, line.target) for line in lines])
     order = sorted(groups, key=lambda name: (name != USERS, name == OUTSIDE, column[name]))
     group_cards = listing_cards({name: groups[name] for name in order}, lines)
-    next_y_by_column = [0.0] * min(len(group_cards), int((room + SPACE) // (EVEN + SPACE)))
+    next_y_by_column = [0.0] * min(len(group_cards), int((room + SPACE) // (GRID_CARD_WIDTH + SPACE)))
     corners: dict[Node, Point] = {}
     for card in group_cards:
         shortest_column = next_y_by_column.index(min(next_y_by_column))
-        corners[card.name] = shortest_column * (EVEN + SPACE), next_y_by_column[shortest_column]
+        corners[card.name] = shortest_column * (GRID_CARD_WIDTH + SPACE), next_y_by_column[shortest_column]
         next_y_by_column[shortest_column] += card.size[1] + SPACE
-    width = len(next_y_by_column) * (EVEN + SPACE) - SPACE
-    notes = (LISTED, INNER) if lines else (INNER,)
+    width = len(next_y_by_column) * (GRID_CARD_WIDTH + SPACE) - SPACE
+    notes = (LISTED_TARGETS_NOTE, INNER_LINES_NOTE) if lines else (INNER_LINES_NOTE,)
     return Drawing(
         _draw_cards(group_cards, corners, shows_failure=shows_failure),
         (),

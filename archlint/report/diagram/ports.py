@@ -10,9 +10,9 @@ from archlint.records import NamedTuple
 from archlint.report.diagram.columns import Node
 from archlint.report.diagram.levels import Size
 
-STEP, TIGHT = 11.0, 4.5
+MAX_PORT_GAP, MIN_PORT_GAP = 11.0, 4.5
 """The maximum and minimum distance in pixels between two lines at one side of a node."""
-SIDE = 0.7
+USABLE_HEIGHT_SHARE = 0.7
 """The share of the height of a node that its lines use."""
 
 
@@ -55,9 +55,12 @@ def _gathering_trunk(link: Link) -> Trunk:
 
 def _crowded_nodes(links: Sequence[Link], size: Mapping[Node, Size]) -> set[Node]:
     """Return the nodes with more links on their left side than a reader can tell apart."""
-    return {
-        node for node, count in Counter(link.right for link in links).items() if count * TIGHT > SIDE * size[node][1]
-    }
+    crowded = set()
+    for node, link_count in Counter(link.right for link in links).items():
+        _, height = size[node]
+        if link_count * MIN_PORT_GAP > USABLE_HEIGHT_SHARE * height:
+            crowded.add(node)
+    return crowded
 
 
 def trunks_of(links: Sequence[Link], size: Mapping[Node, Size]) -> Trunks:
@@ -67,12 +70,12 @@ def trunks_of(links: Sequence[Link], size: Mapping[Node, Size]) -> Trunks:
     """
     branches = Counter(map(_branching_trunk, links))
     crowded = _crowded_nodes(links, size)
-    return {
-        link: _gathering_trunk(link)
-        if link.right in crowded and branches[_branching_trunk(link)] == 1
-        else _branching_trunk(link)
-        for link in links
-    }
+    trunks = {}
+    for link in links:
+        fan_out = _branching_trunk(link)
+        is_only_branch = branches[fan_out] == 1
+        trunks[link] = _gathering_trunk(link) if link.right in crowded and is_only_branch else fan_out
+    return trunks
 
 
 def ports_of(links: Sequence[Link], y: Mapping[Node, float], size: Mapping[Node, Size]) -> Ports:
@@ -103,11 +106,15 @@ def _spread_ports(
     """
     if len(bundles) > 1:
         bundles.sort(key=lambda bundle: sum(middle[link[1 - end]] for link in bundle) / len(bundle))
-    step = min(STEP, height * SIDE / len(bundles))
-    slack = height * 0.3 if len(bundles) == 1 else 0.5
+    step = min(MAX_PORT_GAP, height * USABLE_HEIGHT_SHARE / len(bundles))
+    snap_distance = height * 0.3 if len(bundles) == 1 else 0.5
     for number, bundle in enumerate(bundles):
-        level = middle[bundle[0][end]] + (number - (len(bundles) - 1) / 2) * step
+        node = bundle[0][end]
+        steps_from_middle = number - (len(bundles) - 1) / 2
+        level = middle[node] + steps_from_middle * step
         if end == RIGHT:  # keep a line straight if it would only bend by a few pixels
-            level = next((ports[link][LEFT] for link in bundle if abs(ports[link][LEFT] - level) < slack), level)
+            level = next(
+                (ports[link][LEFT] for link in bundle if abs(ports[link][LEFT] - level) < snap_distance), level
+            )
         for link in bundle:
             ports[link][end] = level

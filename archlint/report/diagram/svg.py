@@ -23,7 +23,7 @@ LARGE, LARGE_DRAFT = 60, 30
 
 Deployment files show few calls, so most components of a draft would stand in one tall column.
 """
-MARGIN, HEAD, PAD = 16.0, 24.0, 12.0
+MARGIN, LANE_TITLE_HEIGHT, PAD = 16.0, 24.0, 12.0
 MAX_TITLE_WIDTH = 400.0
 """The maximum width in pixels of a band's name."""
 MIN_LEGEND_WIDTH = 480.0
@@ -38,7 +38,7 @@ def svg(graph: Graph, heading: Sequence[str] = (), *, alone: bool = True) -> str
     """
     graph = with_group_titles(graph)
     large = _is_large(graph)
-    return _draw_picture(with_even_groups(graph) if large else graph, heading, large=large, alone=alone)
+    return _draw_picture(with_even_groups(graph) if large else graph, heading, by_groups=large, is_standalone=alone)
 
 
 def opened_groups(graph: Graph) -> Iterator[tuple[str, str]]:
@@ -47,28 +47,36 @@ def opened_groups(graph: Graph) -> Iterator[tuple[str, str]]:
         return
     graph = with_even_groups(with_group_titles(graph))
     for number, group in enumerate(dict.fromkeys(part.group for part in graph.parts)):
-        yield group, _draw_picture(subgraph_of_group(graph, group), (), large=False, alone=False, number=str(number))
+        subgraph = subgraph_of_group(graph, group)
+        yield group, _draw_picture(subgraph, heading=(), by_groups=False, is_standalone=False, id_suffix=str(number))
 
 
-def _draw_picture(graph: Graph, heading: Sequence[str], *, large: bool, alone: bool, number: str = "") -> str:
-    """Return a whole SVG document with heading, notes and legend. `number` keeps its ids unique in a page."""
-    max_width = SCREEN if alone else PAGE
-    drawing = draw_by_groups(graph, max_width) if large else _draw_by_components(graph, number)
-    # Each row is (text, font size). The first line of the heading is larger.
-    rows = [(text, 12 if row else 16) for row, text in enumerate(heading)]
-    rows += [(note, 12) for note in (*drawing.notes, *place_notes(graph))]
-    full_width = max(
-        drawing.width, MIN_LEGEND_WIDTH, *(text_width(text, size if size > 12 else 11) for text, size in rows)
-    )
-    legend_svg, height = legend(graph.parts, drawing.lines, width=full_width, grouped=large)
-    top = drawing.top - 20 * len(rows) - (12 if rows else 0)
-    body = [markers(number), *drawing.body]
-    for row, (text, size) in enumerate(rows):
-        style = ' class="head"' if size > 12 else ""
-        body.append(f'<text{style} x="0" y="{top + 12 + 20 * row:.1f}">{escape(text)}</text>')
-    body.append(f'<g class="legend" transform="translate(0 {drawing.bottom + 16:.1f})">{legend_svg}</g>')
-    box = -MARGIN, top - MARGIN, full_width + 2 * MARGIN, drawing.bottom - top + 16 + height + 2 * MARGIN
-    return _wrap_in_svg_element(graph.title, body, box, alone=alone)
+def _draw_picture(
+    graph: Graph, heading: Sequence[str], *, by_groups: bool, is_standalone: bool, id_suffix: str = ""
+) -> str:
+    """Return a whole SVG document with heading, notes and legend. `id_suffix` keeps its ids unique in a page."""
+    max_width = SCREEN if is_standalone else PAGE
+    drawing = draw_by_groups(graph, max_width) if by_groups else _draw_by_components(graph, id_suffix)
+
+    # The captions go above the drawing. The first line of the heading is larger.
+    captions = [*heading, *drawing.notes, *place_notes(graph)]
+    title_row = 0 if heading else None
+    caption_widths = [text_width(text, 16 if row == title_row else 11) for row, text in enumerate(captions)]
+    full_width = max(drawing.width, MIN_LEGEND_WIDTH, *caption_widths)
+    line_height = 20
+    top = drawing.top - line_height * len(captions) - (12 if captions else 0)
+    body = [markers(id_suffix), *drawing.body]
+    for row, text in enumerate(captions):
+        style = ' class="head"' if row == title_row else ""
+        body.append(f'<text{style} x="0" y="{top + 12 + line_height * row:.1f}">{escape(text)}</text>')
+
+    legend_gap = 16
+    legend_svg, legend_height = legend(graph.parts, drawing.lines, width=full_width, grouped=by_groups)
+    body.append(f'<g class="legend" transform="translate(0 {drawing.bottom + legend_gap:.1f})">{legend_svg}</g>')
+
+    full_height = drawing.bottom - top + legend_gap + legend_height
+    view_box = -MARGIN, top - MARGIN, full_width + 2 * MARGIN, full_height + 2 * MARGIN
+    return _wrap_in_svg_element(graph.title, body, view_box, is_standalone=is_standalone)
 
 
 def _is_large(graph: Graph) -> bool:
@@ -78,31 +86,37 @@ def _is_large(graph: Graph) -> bool:
     return len(graph.parts) > max_components and any(part.group for part in graph.parts)
 
 
-def _draw_by_components(graph: Graph, number: str) -> Drawing:
+def _draw_by_components(graph: Graph, id_suffix: str) -> Drawing:
+    """Lay out and draw a box for each component. With several groups, each gets a titled horizontal lane."""
     if not graph.parts:
         return Drawing((), (), 0.0, 0.0, 0.0)
     display = DisplayMode.of(graph)
     parts = {part.name: part for part in graph.parts}
     sizes = {name: size_of(part, display) for name, part in parts.items()}
-    labels = shorten_names({name: room_for_name(part, display, sizes[name]) for name, part in parts.items()}, 13)
+    name_widths = {name: room_for_name(part, display, sizes[name]) for name, part in parts.items()}
+    labels = shorten_names(name_widths, size=13)
+
     lanes = _lanes(graph)
-    titles = shorten_names(dict.fromkeys(lanes.values(), MAX_TITLE_WIDTH), 12) if len(set(lanes.values())) > 1 else {}
+    has_several_lanes = len(set(lanes.values())) > 1
+    lane_titles = shorten_names(dict.fromkeys(lanes.values(), MAX_TITLE_WIDTH), size=12) if has_several_lanes else {}
     placed = layout(
         sizes,
         [(line.source, line.target) for line in graph.lines],
         [line.style for line in graph.lines],
         lanes,
-        Gaps(lane=HEAD + PAD + 8) if titles else Gaps(),
+        Gaps(lane=LANE_TITLE_HEIGHT + PAD + 8) if lane_titles else Gaps(),
         first=[part.name for part in graph.parts if part.group == USERS],
-        labels={lane: text_width(title, 12) for lane, title in titles.items()},
+        labels={lane: text_width(title, 12) for lane, title in lane_titles.items()},
     )
-    hit = {part.name for part in graph.parts if part.state}
-    body = [*_draw_bands(placed, titles), *draw_lines(graph.lines, placed.pieces, hit, number)]
+    affected = {part.name for part in graph.parts if part.state}
+    body = [*_draw_bands(placed, lane_titles), *draw_lines(graph.lines, placed.pieces, affected, id_suffix)]
     body += [
         draw_component(part, labels[name], display, sizes[name], placed.corners[name]) for name, part in parts.items()
     ]
-    pad = PAD if titles else 0.0
-    return Drawing(body, graph.lines, placed.width + pad, -HEAD if titles else 0.0, placed.height + pad)
+    pad = PAD if lane_titles else 0.0
+    return Drawing(
+        body, graph.lines, placed.width + pad, -LANE_TITLE_HEIGHT if lane_titles else 0.0, placed.height + pad
+    )
 
 
 def _lanes(graph: Graph) -> dict[str, str]:
@@ -118,33 +132,33 @@ def _lanes(graph: Graph) -> dict[str, str]:
     others = [part for part in graph.parts if part.group != USERS]
     users = [part for part in graph.parts if part.group == USERS]
     first = others[0].group if others else ""
-    lanes = {part.name: part.group for part in others} | {part.name: called.get(part.name, first) for part in users}
-    return {part.name: lanes[part.name] for part in (*others, *users)}
+    return {part.name: part.group for part in others} | {part.name: called.get(part.name, first) for part in users}
 
 
 def _draw_bands(placed: Layout, titles: Mapping[str, str]) -> Iterator[str]:
     left = placed.left - PAD
     for lane, title in titles.items():
         top, bottom = placed.bands[lane]
+        title_top = top - LANE_TITLE_HEIGHT
         yield (
-            f'<rect class="band" x="{left:.1f}" y="{top - HEAD:.1f}" width="{placed.width + PAD - left:.1f}" '
-            f'height="{bottom - top + HEAD + PAD:.1f}"><title>{escape(lane)}</title></rect>'
-            f'<text x="{placed.left:.1f}" y="{top - HEAD + 16:.1f}">{escape(title)}</text>'
+            f'<rect class="band" x="{left:.1f}" y="{title_top:.1f}" width="{placed.width + PAD - left:.1f}" '
+            f'height="{bottom - top + LANE_TITLE_HEIGHT + PAD:.1f}"><title>{escape(lane)}</title></rect>'
+            f'<text x="{placed.left:.1f}" y="{title_top + 16:.1f}">{escape(title)}</text>'
         )
 
 
 def _wrap_in_svg_element(
-    title: str, body: Sequence[str], box: tuple[float, float, float, float], *, alone: bool
+    title: str, body: Sequence[str], box: tuple[float, float, float, float], *, is_standalone: bool
 ) -> str:
     left, top, width, height = box
     size = f'width="{width:.0f}" height="{height:.0f}" role="img"'
-    if not alone:  # a page may make buttons of its parts
+    if not is_standalone:  # a page may make buttons of its parts
         size = f'style="--wide:{width:.0f}px" role="group"'
     view = f'viewBox="{left:.0f} {top:.0f} {width:.0f} {height:.0f}" {size}'
     lines = [
         f'<svg xmlns="http://www.w3.org/2000/svg" {view}>',
-        f"<title>{escape(title)}</title>" + (f"<style>{STYLE}</style>" if alone else ""),
-        f'<rect class="bg" x="{left:.0f}" y="{top:.0f}" width="100%" height="100%"/>' if alone else "",
+        f"<title>{escape(title)}</title>" + (f"<style>{STYLE}</style>" if is_standalone else ""),
+        f'<rect class="bg" x="{left:.0f}" y="{top:.0f}" width="100%" height="100%"/>' if is_standalone else "",
         *body,
         "</svg>",
     ]

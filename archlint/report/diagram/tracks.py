@@ -13,9 +13,9 @@ from archlint.report.diagram.columns import Node
 from archlint.report.diagram.levels import Size
 from archlint.report.diagram.ports import LEFT, RIGHT, Link, Ports, Trunk, Trunks
 
-CLEAR = 4.0
+MIN_LINE_GAP = 4.0
 """The distance in pixels from which two horizontal lines do not look like one."""
-APART = 10.0
+TRUNK_GAP = 10.0
 """Pixels between two trunks on one track."""
 PASSES = 40
 RADIUS = 5.0
@@ -25,32 +25,38 @@ Row: TypeAlias = dict[Trunk, list[Link]]
 
 
 def order_trunks(links: Sequence[Link], trunks: Trunks, ports: Ports) -> Row:
-    """Return the bending trunks between two columns, from left to right with few crossings, and their bent links."""
-    bent: Row = defaultdict(list)
+    """Order the trunks (shared vertical lines) between two columns from left to right, so that few links cross.
+
+    Return each trunk with its bent links. A straight link, whose ends are level, needs no trunk.
+    """
+    bent_links: Row = defaultdict(list)
     for link in links:
         if ports[link][LEFT] != ports[link][RIGHT]:
-            bent[trunks[link]].append(link)
-    keys = sorted(bent, key=lambda key: _vertical_span(bent[key], ports))
-    spans = [_vertical_span(bent[key], ports) for key in keys]
-    starts = [sorted({ports[link][LEFT] for link in bent[key]}) for key in keys]
-    stops = [sorted({ports[link][RIGHT] for link in bent[key]}) for key in keys]
+            bent_links[trunks[link]].append(link)
+    bending = sorted(bent_links, key=lambda trunk: _vertical_span(bent_links[trunk], ports))
+    spans = [_vertical_span(bent_links[trunk], ports) for trunk in bending]
+    left_ends = [sorted({ports[link][LEFT] for link in bent_links[trunk]}) for trunk in bending]
+    right_ends = [sorted({ports[link][RIGHT] for link in bent_links[trunk]}) for trunk in bending]
 
     @cache
     def cost(left: int, right: int) -> int:
         """Return the penalty for crossings and overlaps if the trunk `left` is placed left of the trunk `right`."""
-        crossed = _count_between(starts[right], *spans[left]) + _count_between(stops[left], *spans[right])
-        return crossed + 9 * sum(_count_between(stops[left], start - CLEAR, start + CLEAR) for start in starts[right])
+        crossings = _count_between(left_ends[right], *spans[left]) + _count_between(right_ends[left], *spans[right])
+        overlaps = sum(
+            _count_between(right_ends[left], start - MIN_LINE_GAP, start + MIN_LINE_GAP) for start in left_ends[right]
+        )
+        return crossings + 9 * overlaps  # overlapping lines look like one, which is far worse than a crossing
 
-    row = list(range(len(keys)))
+    order = list(range(len(bending)))
     # Swap neighbouring trunks until no swap lowers the penalty.
     for _ in range(PASSES):
-        before = list(row)
-        for number in range(len(row) - 1):
-            if cost(row[number], row[number + 1]) > cost(row[number + 1], row[number]):
-                row[number : number + 2] = row[number + 1], row[number]
-        if row == before:
+        before = list(order)
+        for number in range(len(order) - 1):
+            if cost(order[number], order[number + 1]) > cost(order[number + 1], order[number]):
+                order[number : number + 2] = order[number + 1], order[number]
+        if order == before:
             break
-    return {keys[number]: bent[keys[number]] for number in row}
+    return {bending[number]: bent_links[bending[number]] for number in order}
 
 
 def _vertical_span(links: Sequence[Link], ports: Ports) -> tuple[float, float]:
@@ -68,26 +74,36 @@ def step_aside(
 ) -> None:
     """Move each right end that is level with the left end of another trunk, since both would look like one line."""
     trunk_index = {link: number for number, bent in enumerate(row.values()) for link in bent}
-    starts = sorted({(ports[link][LEFT], number) for link, number in trunk_index.items()})
-    bundles_by_node: dict[Node, dict[float, list[Link]]] = defaultdict(lambda: defaultdict(list))
-    for link in links:
-        bundles_by_node[link.right][ports[link][RIGHT]].append(link)
+    left_ends = sorted({(ports[link][LEFT], number) for link, number in trunk_index.items()})
+    bundles_by_node = _bundles_at_right_ends(links, ports)
     for node, bundles in bundles_by_node.items():
         top = y[node]
         bottom = y[node] + size[node][1]
-        near_starts = starts[bisect_left(starts, (top - CLEAR,)) : bisect_left(starts, (bottom + CLEAR,))]
-        for level, bundle in bundles.items():
+        nearby_left_ends = left_ends[
+            bisect_left(left_ends, (top - MIN_LINE_GAP,)) : bisect_left(left_ends, (bottom + MIN_LINE_GAP,))
+        ]
+        for right_y, bundle in bundles.items():
             own_trunks = [trunk_index[link] for link in bundle if link in trunk_index]
             if not own_trunks:  # all of its lines are straight
                 continue
             # Only a trunk further right has a left end long enough to overlap this right end.
             first_trunk = min(own_trunks)
-            later_starts = [start for start, number in near_starts if number > first_trunk and number not in own_trunks]
-            if any(abs(start - level) < CLEAR for start in later_starts):
+            obstacles = [
+                left_y for left_y, number in nearby_left_ends if number > first_trunk and number not in own_trunks
+            ]
+            if any(abs(left_y - right_y) < MIN_LINE_GAP for left_y in obstacles):
                 other_ends = [ports[other[0]][RIGHT] for other in bundles.values() if other is not bundle]
-                free = _nearest_free_height(level, [*later_starts, *other_ends], top, bottom)
+                free_y = _nearest_free_height(right_y, [*obstacles, *other_ends], top, bottom)
                 for link in bundle:
-                    ports[link][RIGHT] = free
+                    ports[link][RIGHT] = free_y
+
+
+def _bundles_at_right_ends(links: Sequence[Link], ports: Ports) -> dict[Node, dict[float, list[Link]]]:
+    """Group the links by their right node, and then by the y at which they meet it."""
+    bundles: dict[Node, dict[float, list[Link]]] = defaultdict(lambda: defaultdict(list))
+    for link in links:
+        bundles[link.right][ports[link][RIGHT]].append(link)
+    return bundles
 
 
 def _nearest_free_height(level: float, occupied: Sequence[float], top: float, bottom: float) -> float:
@@ -97,13 +113,13 @@ def _nearest_free_height(level: float, occupied: Sequence[float], top: float, bo
     candidates = [
         top + margin,
         bottom - margin,
-        *(used + side * CLEAR for used in ordered for side in (-1, 1)),
+        *(used + side * MIN_LINE_GAP for used in ordered for side in (-1, 1)),
         *((above + below) / 2 for above, below in pairwise(ordered)),
     ]
 
     def sort_key(height: float) -> tuple[float, float]:
         """Rank a height: more clearance first, then less distance from `level`."""
-        return -round(min(CLEAR, *(abs(height - used) for used in occupied)), 1), abs(height - level)
+        return -round(min(MIN_LINE_GAP, *(abs(height - used) for used in occupied)), 1), abs(height - level)
 
     return min((height for height in candidates if top + margin <= height <= bottom - margin), key=sort_key)
 
@@ -113,8 +129,9 @@ def tracks_of(row: Row, ports: Ports) -> dict[Trunk, int]:
     placed: list[tuple[float, float, int]] = []
     for bent in row.values():
         low, high = _vertical_span(bent, ports)
-        track = max((other + 1 for top, bottom, other in placed if top < high and low < bottom), default=0)
-        placed.append((low - APART, high + APART, track))
+        overlapping = [other_track for top, bottom, other_track in placed if top < high and low < bottom]
+        track = max(overlapping) + 1 if overlapping else 0
+        placed.append((low - TRUNK_GAP, high + TRUNK_GAP, track))
     return {trunk: track for trunk, (_, _, track) in zip(row, placed, strict=True)}
 
 
@@ -128,7 +145,11 @@ def _corners(points: Sequence[Point]) -> list[Point]:
     """Return the points without those at which the line runs straight on."""
     corners = [points[0]]
     for point, after in pairwise(points[1:]):
-        if not (corners[-1][0] == point[0] == after[0] or corners[-1][1] == point[1] == after[1]):
+        previous_x, previous_y = corners[-1]
+        x, y = point
+        next_x, next_y = after
+        is_straight = previous_x == x == next_x or previous_y == y == next_y
+        if not is_straight:
             corners.append(point)
     return [*corners, points[-1]]
 

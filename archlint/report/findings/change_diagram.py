@@ -36,13 +36,14 @@ def picture_of(edits: Sequence[ListedEdit]) -> tuple[str, int]:
     changed = {_Box(edit.system, edit.owner): edit for edit in added_or_removed if edit.noun in _DRAWN}
     systems = {edit.system for edit in edits}
     arrows = list(dict.fromkeys(_arrows(added_or_removed, systems)))
+    # There is nothing to draw if no component comes or goes, and only flows gain or lose links.
     if not changed and all(edit.noun == "flow" for edit in added_or_removed if edit.links):
         return "", 0
     boxes = _boxes_by_priority(list(changed), arrows)
     ids = {box: f"n{number}" for number, box in enumerate(boxes[:MOST_BOXES])}
     lines = ["flowchart LR"]
     for box, box_id in ids.items():
-        lines.append(f"  {box_id}{_shape(box, changed.get(box), len(systems) > 1)}")
+        lines.append(f"  {box_id}{_shape(box, changed.get(box), names_system=len(systems) > 1)}")
     drawn = (arrow for arrow in arrows if arrow.source in ids and arrow.target in ids)
     lines += [f"  {ids[arrow.source]} {_ARROWS[arrow.kind]} {ids[arrow.target]}" for arrow in drawn]
     lines += [f"  {style}" for style in _STYLES]
@@ -79,4 +80,6 @@ def _shape(box: _Box, edit: ListedEdit | None, names_system: bool) -> str:
     if edit is None:
         return mermaid_box("", name)
     state = _STATES[edit.kind]
-    return f"{mermaid_box('broker' if edit.noun == 'topic' else edit.noun, f'{name} ({state})')}:::{state}"
+    kind = "broker" if edit.noun == "topic" else edit.noun
+    shape = mermaid_box(kind, f"{name} ({state})")
+    return f"{shape}:::{state}"  # `:::` applies a Mermaid style class

@@ -23,16 +23,22 @@ def unchecked_file_line(verdict: FileVerdict, files: str = "") -> str:
 
 
 def unchecked_file_lines(report: Report, most: int | None = None, most_files: int = _FILES_NAMED) -> Iterator[str]:
-    """Yield a line for each unchecked file, then one for the `exclude` line that they share.
+    """Yield a line for each unchecked file, then advice on excluding them.
 
-    With `most`, files with the same reason share a line, and groups after the first `most` are only counted.
-    A line names at most `most_files`, and the caller shows the open questions.
+    With `most`, yield a summary instead: a line for each of the first `most` reasons, naming up to `most_files` files.
+    It omits files that only wait for an answer, because the caller shows those questions.
     """
-    listed = report.not_judged if most is None else report.unchecked_files
+    is_summary = most is not None
+    listed = report.unchecked_files if is_summary else report.not_judged
+    # The advice on `exclude` is the same for all files, so it is shown once, at the end.
     verdicts = [replace(verdict, exclude_step="") for verdict in listed]
-    yield from map(unchecked_file_line, verdicts) if most is None else _grouped_lines(verdicts, most, most_files)
-    if step := next(filter(None, (verdict.exclude_step for verdict in report.not_judged)), ""):
-        yield as_sentence(step) if most is None else short_exclude_step(step, report)
+    if most is None:
+        yield from map(unchecked_file_line, verdicts)
+    else:
+        yield from _grouped_lines(verdicts, most, most_files)
+    step = next((verdict.exclude_step for verdict in report.not_judged if verdict.exclude_step), "")
+    if step:
+        yield short_exclude_step(step, report) if is_summary else as_sentence(step)
 
 
 def short_exclude_step(step: str, report: Report) -> str:

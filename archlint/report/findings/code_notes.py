@@ -20,7 +20,7 @@ _NEW_WORK = {
     "write": "a new write to another service ({place}). Describe the call, and cite this line.",
     "payment": "a new payment ({place}). Describe the call and its idempotency key, and cite this line.",
 }
-_OF_A_CHANGE = {
+_CHANGE_TEMPLATES = {
     "changed": "Code changed: {place}, the origin of {values}. Check the value ({declared_at}).",
     "replaced": "Code changed: {place}, the origin of {values}, changes from {before} to {after}. "
     "Update {declared_at}.",
@@ -32,7 +32,7 @@ _OF_A_CHANGE = {
     "confirmed": "Confirmed: {values} still holds after {place} changed, according to the author.",
     "dropped": "Origin deleted: {values} no longer cites {file}, so changes to that code aren't checked.",
 }
-_STALE = {
+_STALE_TEMPLATES = {
     "changed": "{place} changed",
     "removed": "the code at {place} is gone",
     "unreadable": "{file} {detail}",
@@ -45,7 +45,7 @@ def change_note_line(note: CodeNote) -> str:
     if note.kind == "new-work":
         return f"Not in the manifest: {_filled(_NEW_WORK[note.detail], note)}"
     untried = " archlint couldn't finish testing the effect." if note.is_untried else ""
-    return _filled(_OF_A_CHANGE[note.kind], note) + untried + _how_to_confirm(note)
+    return _filled(_CHANGE_TEMPLATES[note.kind], note) + untried + _how_to_confirm(note)
 
 
 def change_note_lines(report: Report) -> Iterator[str]:
@@ -83,7 +83,7 @@ def review_counts(notes: Sequence[CodeNote]) -> list[str]:
 
 
 def _why_stale(note: CodeNote) -> str:
-    return _filled(_STALE[note.kind], note)
+    return _filled(_STALE_TEMPLATES[note.kind], note)
 
 
 def _filled(template: str, note: CodeNote) -> str:

@@ -180,10 +180,17 @@ class Findings:
 
     def edits_in_message(self, finding: ReportedFinding) -> Iterator[ListedEdit]:
         """Yield the edits that a finding on a change is about: that of its field, or the removal of its component."""
-        for edit in self._edits if self.is_about_change(finding) else ():
-            is_removal = finding.is_removed and edit.kind == "gone" and not edit.field
-            is_subject = edit.owner == finding.component if is_removal else edit.path == finding.path == finding.key
-            if is_subject and edit.system == finding.system:
+        if not self.is_about_change(finding):
+            return
+        for edit in self._edits:
+            if edit.system != finding.system:
+                continue
+            removes_element = edit.kind == "gone" and not edit.field
+            if finding.is_removed and removes_element:
+                if edit.owner == finding.component:
+                    yield edit
+            # A finding about one field's edit has that field's path as its key.
+            elif finding.key == finding.path and edit.path == finding.path:
                 yield edit
 
     def details(self, group: Fold) -> Iterator[str]:
@@ -213,7 +220,11 @@ def _single_line_ignore(finding: ReportedFinding) -> NeededIgnore | None:
     if len(finding.needed_ignores) != 1 or finding.waiver_advice:
         return None
     (ignore,) = finding.needed_ignores
-    return None if ignore.subject or ignore.hidden else ignore
+    if ignore.subject:  # it names its subject, so it isn't tied to a line
+        return None
+    if ignore.hidden:  # it also covers findings that only appear once this one is suppressed
+        return None
+    return ignore
 
 
 def _as_cause(edit: ListedEdit) -> str:

@@ -44,6 +44,7 @@ class Writer:
         return _LIST_SIGN.sub(r"\g<0>\\", "".join(written).lstrip())
 
     def _prose(self, text: str) -> str:
+        """Return text as escaped markdown, with each file name and its `:line:column` as code."""
         # `split` returns the text before the first file, then each file, its position and the text after it.
         start, *rest = self._file.split(text)
         written = [_escape_except_urls(start)]
@@ -55,7 +56,10 @@ class Writer:
         """Return a code span with absolute paths made relative to the repository. Others stay, so commands work."""
 
         def portable(match: re.Match[str]) -> str:
-            return self._report.location_of(match[1]) + match[2] if os.path.isabs(match[1]) else match[0]
+            file, position = match.groups()
+            if not os.path.isabs(file):
+                return match.group()
+            return f"{self._report.location_of(file)}{position}"
 
         return code_of(self._file.sub(portable, code[1:-1]))
 

@@ -76,17 +76,22 @@ def _total_text(bill: Bill) -> str:
 
 def _difference_text(before: Bill, after: Bill) -> str:
     """Return text such as `+6,880 USD, mostly 'loans'`. For ranges, give the difference at each end."""
-    total = after.most - before.most
-    at_least = _signed_usd(after.least - before.least)
-    at_most = _signed_usd(total)
-    if at_least != at_most:
-        ends = {f"{at_least} at minimum scale": after.least - before.least, f"{at_most} at maximum scale": total}
-        return ", ".join(text for text, difference in ends.items() if difference)
-    shares = {
-        name: (after.parts.get(name, 0) - before.parts.get(name, 0)) / total for name in (*after.parts, *before.parts)
+    max_change = after.most - before.most
+    min_change_text = _signed_usd(after.least - before.least)
+    max_change_text = _signed_usd(max_change)
+    if min_change_text != max_change_text:
+        ends = []
+        if after.least - before.least:
+            ends.append(f"{min_change_text} at minimum scale")
+        if max_change:
+            ends.append(f"{max_change_text} at maximum scale")
+        return ", ".join(ends)
+    shares_of_change = {
+        name: (after.parts.get(name, 0) - before.parts.get(name, 0)) / max_change
+        for name in (*after.parts, *before.parts)
     }
-    largest = max(shares, key=shares.__getitem__)
-    return f"{at_most}, mostly '{largest}'" if shares[largest] > 0.5 else at_most
+    largest = max(shares_of_change, key=shares_of_change.__getitem__)
+    return f"{max_change_text}, mostly '{largest}'" if shares_of_change[largest] > 0.5 else max_change_text
 
 
 def _signed_usd(amount: float) -> str:

@@ -92,9 +92,11 @@ def _verb(edit: ListedEdit) -> str:
 
 def label_of(edit: ListedEdit) -> str:
     """Return the word that starts the line of an edit, such as "Weakened" or "Added"."""
-    if edit.field and edit.effect is not None and edit.after is None:
+    is_deleted_field = edit.field and edit.after is None
+    if is_deleted_field and edit.effect is not None:
         return "Not carried over" if edit.former_owner else "Deleted"
-    return _noun_and_verb(edit)[1].capitalize()
+    _, verb = _noun_and_verb(edit)
+    return verb.capitalize()
 
 
 def sentence_of(edit: ListedEdit) -> str:
@@ -108,6 +110,7 @@ def sentence_of(edit: ListedEdit) -> str:
         return f"{_noun(edit)} '{edit.before}' is now '{edit.after}'"
     if edit.kind == "replaced":
         return f"'{edit.after}' replaces {_noun(edit)} '{edit.before}'"
+    # The value of a whole element is a mapping of its fields, such as `{replicas: 2}`.
     facts = (edit.after or edit.before or "{}").removeprefix("{").removesuffix("}")
     return f"{name_of(edit)} (`{facts}`)" if facts else name_of(edit)
 
@@ -120,10 +123,13 @@ def name_of(edit: ListedEdit) -> str:
 def named_edit_lines(report: Report, since: Since) -> Iterator[str]:
     """Yield a line for each edit that weakens, eases, deletes or replaces something, unless a finding says it."""
     shown = (*report.unsuppressed, *report.newly_accepted)
+    # A finding about one field's edit has that field's path as its key.
     reported_paths = {finding.path for finding in shown if finding.key == finding.path}
-    explained = {edit for unchecked in since.no_longer_judged for edit in unchecked.edits}
+    in_no_longer_checked_lines = {edit for unchecked in since.no_longer_judged for edit in unchecked.edits}
     edits = [
-        edit for edit in by_importance(since.named_edits) if edit.path not in reported_paths and edit not in explained
+        edit
+        for edit in by_importance(since.named_edits)
+        if edit.path not in reported_paths and edit not in in_no_longer_checked_lines
     ]
     # Replacements are never truncated, because they explain why findings were inherited.
     replacements = [edit for edit in since.named_edits if edit.kind == "replaced"]

@@ -37,10 +37,11 @@ class Sources:
     def line(self, finding: ReportedFinding) -> str | None:
         """Return the line that a finding points at, without credentials, or None if none of it may be shown.
 
-        For another tool's file, the line holds only the text of the place, in its column.
+        In another tool's file, only the finding's `excerpt` may be shown. It is padded to its original column.
         """
         if finding.excerpt is not None:
-            return " " * (finding.place.column - 1) + finding.excerpt if finding.excerpt else None
+            padding = " " * (finding.place.column - 1)
+            return padding + finding.excerpt if finding.excerpt else None
         line = self._raw_line(finding.file, finding.place.line)
         return self._blank_credentials_near(line, finding.place.line, finding.place.column, finding) if line else None
 
@@ -48,13 +49,14 @@ class Sources:
         """Yield the number and text of a finding's line and of its two neighbours. Long lines are cut."""
         finding_line = finding.place.line
         for number in range(max(1, finding_line - 1), finding_line + 2):
-            line = self.line(finding) if number == finding_line else None
-            if (
-                number != finding_line
-                and finding.excerpt is None
-                and (neighbour := self._raw_line(finding.file, number))
-            ):
-                line = self._blank_credentials_near(neighbour, number, 1, finding)
+            if number == finding_line:
+                line = self.line(finding)
+            elif finding.excerpt is not None:
+                continue  # another tool's file may hold secrets, so only the excerpt is shown
+            else:
+                line = self._raw_line(finding.file, number)
+                if line:
+                    line = self._blank_credentials_near(line, number, column=1, finding=finding)
             if line and line.strip():
                 yield number, line[:_MAX_LINE_LENGTH]
 
@@ -72,7 +74,7 @@ class Sources:
 
         first = max(0, column - _CREDENTIAL_SEARCH_WIDTH)
         last = column + _CREDENTIAL_SEARCH_WIDTH
-        # A finding on a manifest that does not validate may be at a key that is no component.
+        # A component's name, such as `auth`, may look like a secret's key. Only a valid manifest can tell them apart.
         if finding.code in MANIFEST_ERRORS:
             return line[:first] + blank_credentials(line[first:last]) + line[last:]
 
@@ -81,7 +83,7 @@ class Sources:
                 self._declarations[finding.file] = _declarations_in(self._texts[finding.file])
             return (number, first + name.start() + 1) in self._declarations[finding.file]
 
-        components = frozenset(split_route(finding.path)[1:2])
+        components = frozenset(split_route(finding.path)[1:2])  # `api` in `services.api.replicas`
         return line[:first] + blank_credentials(line[first:last], components, is_declaration) + line[last:]
 
 
@@ -113,22 +115,27 @@ def excerpt(line: str, place: Place, width: int, ascii: bool) -> tuple[str, str]
     A line longer than `width` columns is shown in a window around the carets. Tabs are expanded and wide
     characters take two columns, so that the carets stand under the place.
     """
-    first = min(place.column - 1, len(line))
-    last = place.end_column - 1 if place.end_line == place.line else len(line)
-    base = max(0, first - 2 * width)  # a line may have millions of characters
-    cells = _cells(line[base : first + 2 * width], ascii)
-    columns = [0, *accumulate(size for _, size in cells)]
-    caret = first - base
-    end = min(last - base, len(cells))
+    mark_start = min(place.column - 1, len(line))
+    mark_end = place.end_column - 1 if place.end_line == place.line else len(line)
+
+    # Measure only the characters near the mark, because a line may have millions.
+    skipped = max(0, mark_start - 2 * width)
+    cells = _cells(line[skipped : mark_start + 2 * width], ascii)
+    cell_columns = [0, *accumulate(size for _, size in cells)]
+    caret_start = mark_start - skipped
+    caret_end = min(mark_end - skipped, len(cells))
+
+    # Choose the visible window, with an ellipsis at each end that is cut.
     ellipsis = "..." if ascii else "…"
-    fits = len(cells) == len(line) and columns[-1] <= width
-    left, right = _visible_range(columns, caret, end, width if fits else width - 2 * len(ellipsis))
-    before = ellipsis if base or left else ""
-    after = ellipsis if base + right < len(line) else ""
+    fits = len(cells) == len(line) and cell_columns[-1] <= width
+    left, right = _visible_range(cell_columns, caret_start, caret_end, width if fits else width - 2 * len(ellipsis))
+    before = ellipsis if skipped or left else ""
+    after = ellipsis if skipped + right < len(line) else ""
     shown = before + "".join(text for text, _ in cells[left:right]) + after
-    indent = len(before) + columns[caret] - columns[left]
-    length = columns[max(caret, min(end, right))] - columns[caret]
-    return shown.rstrip(), " " * indent + "^" * max(1, length)
+
+    indent = len(before) + cell_columns[caret_start] - cell_columns[left]
+    caret_count = cell_columns[max(caret_start, min(caret_end, right))] - cell_columns[caret_start]
+    return shown.rstrip(), " " * indent + "^" * max(1, caret_count)
 
 
 def _visible_range(columns: list[int], caret: int, end: int, room: int) -> tuple[int, int]:

@@ -64,7 +64,7 @@ def _is_shown(column: _Column, rows: Sequence[_Row]) -> bool:
 
 def _row(change: FlowChange, *, has_cost: bool) -> _Row:
     cells = {column: _cell(change, column) for column in _COLUMNS}
-    if not has_cost:  # the line on the system's cost says it for its only flow
+    if not has_cost:  # with a single flow, this would repeat the system's cost
         cells[_COST] = _Cell()
     if change.after is not None and change.after.slo.met is False:
         cells[_SLO] = replace(cells[_SLO], text=f"{cells[_SLO].text} (missed)")
@@ -143,7 +143,8 @@ def _cost_cell(flow: FlowSummary) -> str:
     """Return the monthly cost of a flow in USD, or "" if not known."""
     if flow.cost is None:
         return ""
-    return f"{'at least ' if flow.cost.without else ''}{flow.cost.month:,.0f}"
+    has_unpriced_components = bool(flow.cost.without)
+    return f"{'at least ' if has_unpriced_components else ''}{flow.cost.month:,.0f}"
 
 
 _SLO = _Column("SLO", _objective_cell, is_shown_unchanged=True)

@@ -60,8 +60,11 @@ def headline(report: Report, since: Since, detail: str = "") -> str:
     """Return a summary such as `1 new finding and 2 fixed since main`. `detail` follows the revision."""
     counts = change_counts(report, since, distinct_findings(report.findings))
     findings = f"{listed(counts or ['no new findings'])} since {since.revision}{detail}"
-    if gaps := coverage_gaps(report, since):
-        return "; ".join((findings, *gaps) if counts else (*gaps, findings))
+    gaps = coverage_gaps(report, since)
+    if gaps and counts:
+        return "; ".join((findings, *gaps))
+    if gaps:  # they come first, so that "no new findings" doesn't read as an all-clear
+        return "; ".join((*gaps, findings))
     return f"no changes since {since.revision}" if since.is_same and not counts else findings
 
 

@@ -66,9 +66,13 @@ def _suites(report: Report) -> Iterator[_Suite]:
     for finding in distinct_findings(report.findings):
         by_file[finding.file].append(finding)
     checked = set(report.sources) - {verdict.file for verdict in report.not_judged}
-    for file in sorted(by_file if report.summary.no_verdict else {*checked, *by_file}):
+    has_verdict = not report.summary.no_verdict
+    # Without a verdict, a file that has no findings must not appear to pass.
+    for file in sorted({*checked, *by_file} if has_verdict else by_file):
         yield _file_suite(report.location_of(file), by_file[file])
-    for entry in report.inventory.of("unread") if report.inventory and not report.summary.no_verdict else ():
+
+    unread = report.inventory.of("unread") if report.inventory and has_verdict else ()
+    for entry in unread:
         outcome = f'<skipped message="{_escape(f"{entry.form}: {entry.reason}")}"/>'
         yield _Suite(entry.path, [_case(entry.path, "not read", outcome)], skipped=1)
     if report.faults:

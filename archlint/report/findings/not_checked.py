@@ -42,6 +42,7 @@ def not_checked_in_short(report: Report, columns: int) -> list[str]:
     if report.summary.no_verdict:
         return []
     unchecked = _unchecked_subjects(_with_touched_fields(report))
+    # Only the first few parts are shown, so the limits go right after the most important subject.
     parts = [*unchecked[:1], *_open_limits(report), *unchecked[1:]]
     return wrapped(_sentence(parts[:_SUBJECTS_NAMED]), columns, "", "  ") if parts else []
 
@@ -67,7 +68,9 @@ def _has_subject(field: str) -> bool:
 def _touched_part(edit: ListedEdit) -> tuple[str, str, str]:
     """Return (system, component or flow, link) for an edit. The link is a step such as `calls[db]`, or ""."""
     link = _link_in(edit.path)
-    return edit.system, route_steps(edit.path)[1] if link else edit.owner, link
+    # A link's edit belongs to its component: `api` in `services.api.calls[db]`.
+    owner = route_steps(edit.path)[1] if link else edit.owner
+    return edit.system, owner, link
 
 
 def _link_in(route: str) -> str:
@@ -144,7 +147,8 @@ def _fields_by_owner(missing: Sequence[MissingFields]) -> Iterator[MissingFields
     has_several_systems = len({entry.system for entry in missing}) > 1
     for (system, kind, name), fields in sorted(fields_by_owner.items()):
         # The system goes in front of the whole label: `shop/web`, or `shop/flow buy`.
-        if has_several_systems and not kind:
+        is_component = not kind
+        if has_several_systems and is_component:
             name = f"{system}/{name}"
         elif has_several_systems and kind != "system":
             kind = f"{system}/{kind}"

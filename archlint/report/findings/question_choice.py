@@ -52,25 +52,32 @@ class ShownQuestions:
 
 
 def choose_questions(report: Report, room: int = ROOM) -> ShownQuestions:
-    """Return the first questions that fit into the room.
+    """Return the most important questions that fit in `room` lines.
 
-    A field is not asked for if the Fix of one of the findings says what to write there.
+    Questions are computed lazily in rounds, each of which reruns checks. A field isn't asked for if a finding's fix
+    already says what to write there.
     """
     questions: list[Question] = []
     groups: list[list[Question]] = []
-    count = 0
+    fitting_count = 0
     waits_for_fix = False
     for of_round in rounds_of(report.questions):
         unanswered = [question for question in of_round if not _is_answered(question, report.findings)]
         waits_for_fix |= len(unanswered) < len(of_round)
         questions += unanswered
         groups = grouped(_without_overlaps(questions))
-        count = _fitting_count(groups, room)
-        if count < len(groups):  # the screen is full, so don't spend trials on another round
+        fitting_count = _fitting_count(groups, room)
+        if fitting_count < len(groups):  # the screen is full, so don't spend trials on another round
             break
-    shown = groups[:count]
-    limit = _answer_limit(shown, room)
-    return ShownQuestions(shown, limit, len(groups) - count, waits_for_fix, overflows=_size(shown, limit) > room)
+    shown = groups[:fitting_count]
+    answers_per_question = _answer_limit(shown, room)
+    return ShownQuestions(
+        shown,
+        answers_per_question,
+        len(groups) - fitting_count,
+        waits_for_fix,
+        overflows=_size(shown, answers_per_question) > room,
+    )
 
 
 def grouped(questions: Iterable[Question]) -> list[list[Question]]:
@@ -96,7 +103,8 @@ def _answer_limit(groups: Sequence[Sequence[Question]], room: int) -> int:
 
     Hidden lines cost the user another run, so the total may exceed `room` by the extra lines of one long question.
     """
-    allowed = max(room + _MOST_ANSWERS - _FEWEST_ANSWERS, _LEAST_ROOM)
+    extra_lines = _MOST_ANSWERS - _FEWEST_ANSWERS
+    allowed = max(room + extra_lines, _LEAST_ROOM)
     limits = range(_FEWEST_ANSWERS, _MOST_ANSWERS + 1)
     return max((limit for limit in limits if _size(groups, limit) <= allowed), default=_FEWEST_ANSWERS)
 
@@ -108,7 +116,8 @@ def _size(groups: Sequence[Sequence[Question]], most_answers: int) -> int:
 def _answers_size(group: Sequence[Question]) -> int:
     """Return the lines that a group's answers take, including a comment for each threshold if those differ."""
     thresholds = [question.in_short for question in group]
-    comments = sum(map(bool, thresholds)) if len(set(thresholds)) > 1 else 0
+    thresholds_differ = len(set(thresholds)) > 1
+    comments = sum(map(bool, thresholds)) if thresholds_differ else 0
     return len(group) + comments
 
 
@@ -132,4 +141,5 @@ def _is_answered_by(finding: ReportedFinding, question: Question) -> bool:
         return False
     if any(alternative.is_guessed for alternative in finding.alternatives):
         return any(field_of(question.path) in alternative.quoted_fields for alternative in finding.alternatives)
+    # The advised value may be for the field itself or for one inside it.
     return any(f"{value.path}.".startswith(f"{question.path}.") for value in finding.advised)

@@ -37,7 +37,7 @@ def question_lines(report: Report, asked: ShownQuestions, options: RenderOptions
 
 def change_question_lines(report: Report, options: RenderOptions) -> list[str]:
     """Return the section with all questions that a change raises."""
-    # Each keeps the change from passing, so each says what is at stake.
+    # Every open question keeps the change from passing, so one without a short note shows what is at stake.
     questions = [replace(asked, in_short=asked.in_short or asked.at_stake) for asked in report.open_questions]
     names_files = len(_manifests(report, questions)) > 1
     lines = [paint(CHANGE_HEADING, "strong", options.color)]

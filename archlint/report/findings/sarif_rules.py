@@ -56,17 +56,20 @@ class ToolComponents:
     def rule_of(self, code: str) -> Object:
         """Return the keys with which a SARIF result refers to the rule with this code."""
         part, index = self.places[code]
-        return {"ruleId": code, "ruleIndex": index} if part == 0 else {"ruleId": code, "rule": self.reference(code)}
+        is_built_in = part == 0  # the first tool component is archlint itself, and the others are plugins
+        if is_built_in:
+            return {"ruleId": code, "ruleIndex": index}
+        return {"ruleId": code, "rule": self.reference(code)}
 
     def reference(self, code: str) -> Object:
         """Return the SARIF reference to a rule. It has only the code if the report does not list the rule."""
         if code not in self.places:
             return {"id": code}
         part, index = self.places[code]
-        component: Object = (
-            {} if part == 0 else {"toolComponent": {"name": self.parts[part]["name"], "index": part - 1}}
-        )
-        return {"id": code, "index": index, **component}
+        if part == 0:  # archlint itself, which is SARIF's default tool component
+            return {"id": code, "index": index}
+        extension = {"name": self.parts[part]["name"], "index": part - 1}
+        return {"id": code, "index": index, "toolComponent": extension}
 
 
 def components_of(report: Report, findings: Sequence[ReportedFinding]) -> ToolComponents:
@@ -74,15 +77,22 @@ def components_of(report: Report, findings: Sequence[ReportedFinding]) -> ToolCo
     # The pages of all rules would take megabytes.
     codes = {finding.code for finding in findings} | {fault.name for fault in report.faults}
     rules = [rule for rule in report.rules if rule.definition.code in codes]
-    known = {rule.definition.code for rule in rules}
-    unexplained = {finding.code: finding for finding in reversed(findings) if finding.code not in known}
-    built_in = [_rule_descriptor(rule) for rule in rules if rule.distribution == BUILT_IN]
-    built_in += map(_descriptor_from_name, unexplained.values())
-    driver = {"name": "archlint", "version": VERSION, "semanticVersion": VERSION, "rules": _sorted_by_id(built_in)}
-    origins = sorted({(rule.distribution, rule.version) for rule in report.rules if rule.distribution != BUILT_IN})
-    parts = (driver, *(_extension(name, version, rules) for name, version in origins))
-    places = {rule["id"]: (part, index) for part, tool in enumerate(parts) for index, rule in enumerate(tool["rules"])}
-    return ToolComponents(parts, places)
+    driver = _driver(rules, findings)
+    plugins = sorted({(rule.distribution, rule.version) for rule in report.rules if rule.distribution != BUILT_IN})
+    parts = (driver, *(_extension(name, version, rules) for name, version in plugins))
+    indexes_by_code = {
+        rule["id"]: (part, index) for part, tool in enumerate(parts) for index, rule in enumerate(tool["rules"])
+    }
+    return ToolComponents(parts, indexes_by_code)
+
+
+def _driver(rules: Sequence[Rule], findings: Sequence[ReportedFinding]) -> Object:
+    """Return archlint's own tool component: its built-in rules, and a stand-in for each code that has no rule."""
+    known_codes = {rule.definition.code for rule in rules}
+    first_by_unknown_code = {finding.code: finding for finding in reversed(findings) if finding.code not in known_codes}
+    descriptors = [_rule_descriptor(rule) for rule in rules if rule.distribution == BUILT_IN]
+    descriptors += map(_descriptor_from_name, first_by_unknown_code.values())
+    return {"name": "archlint", "version": VERSION, "semanticVersion": VERSION, "rules": _sorted_by_id(descriptors)}
 
 
 def _extension(name: str, version: str, rules: Iterable[Rule]) -> Object:

@@ -50,7 +50,10 @@ def _subject(finding: ReportedFinding, system: str) -> MissingFields:
 
 
 def _join_findings(owner: MissingFields, findings: list[ReportedFinding]) -> ReportedFinding:
-    """Return one finding that replaces the unproven findings of an owner, at the owner's first place."""
+    """Merge the findings that couldn't be verified for one component, flow or system (`owner`) into one.
+
+    It lists all of the owner's missing fields, and is placed at the first finding about the owner itself, if any.
+    """
     first = next((finding for finding in findings if _subject(finding, owner.system) == owner), findings[0])
     entries = (missing for finding in findings for missing in finding.missing_fields)
     own_entries = (entry for entry in entries if (entry.system, entry.owner) == (owner.system, owner.owner))

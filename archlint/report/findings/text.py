@@ -50,41 +50,62 @@ class _Selection:
 
     @property
     def size(self) -> int:
+        """Return the estimated number of lines that the findings take."""
         lines = len(self.listed) + len(separate_repeats(self.listed))
         return sum(map(_size_of_whole, self.whole)) + _HEADER_SIZE + min(lines, MOST_LISTED)
 
 
 def render(report: Report, options: RenderOptions) -> str:
+    """Return the default report: header, manifest errors, findings, questions and verdict."""
     errors, findings = _split_errors(distinct_findings(report.findings, one_fix_resolves))
     sources = Sources(report.sources)
-    corrections = [line for error in errors for line in block(error, sources, options)]
+    error_lines = [line for error in errors for line in block(error, sources, options)]
     unproven = unproven_lines([finding for finding in findings if finding.unproven], options)
     ranked = rank_findings(finding for finding in findings if not finding.unproven)
-    longer = _select(report, ranked, _MOST_WHOLE, options)
+    preferred = _select(report, ranked, _MOST_WHOLE, options)
     if options.quiet:
-        lines = [*corrections, *_finding_lines(report, longer, sources, options), *unproven][:-1]
+        # Each section ends with a blank line, and the last one is dropped.
+        lines = [*error_lines, *_finding_lines(report, preferred, sources, options), *unproven][:-1]
         return "".join(f"{line}\n" for line in lines) + footer(report, options)
 
-    start = [*first_lines(report, options), *corrections]
+    start = [*first_lines(report, options), *error_lines]
     end = list(last_lines(report, options))
     # A change is only asked its own questions.
     if report.open_questions:
         from archlint.report.findings.questions import change_question_lines
 
-        end[:0] = change_question_lines(report, options)
+        end = change_question_lines(report, options) + end
     if report.since is not None or report.summary.no_verdict:
-        return "\n".join([*start, *_finding_lines(report, longer, sources, options), *unproven, *end]) + "\n"
+        return "\n".join([*start, *_finding_lines(report, preferred, sources, options), *unproven, *end]) + "\n"
+    used_lines = _size_of_other_parts(report, errors, unproven=len(findings) - len(ranked))
+    body, questions = _share_screen(report, ranked, preferred, used_lines, sources, options)
+    return "\n".join([*start, *body, *unproven, *questions, *end]) + "\n"
+
+
+def _share_screen(
+    report: Report,
+    ranked: Sequence[ReportedFinding],
+    preferred: _Selection,
+    used_lines: int,
+    sources: Sources,
+    options: RenderOptions,
+) -> tuple[list[str], list[str]]:
+    """Divide the rest of the screen between findings and questions, and return the lines of each.
+
+    The questions get the room that the usual number of full findings leaves. The findings then grow or shrink to fit.
+    """
     from archlint.report.findings.question_choice import ROOM, ShownQuestions, choose_questions
     from archlint.report.findings.questions import question_lines
 
-    room = ROOM - _size_of_other_parts(report, errors, len(findings) - len(ranked))
-    shorter = _select(report, ranked, _USUALLY_WHOLE, options)
-    # With this many findings, questions would only distract, and they cost trials.
+    room = ROOM - used_lines
+    usual = _select(report, ranked, _USUALLY_WHOLE, options)
+    # With this many findings, questions would only distract, and choosing them is slow.
     is_crowded = sum(_is_urgent(finding, options) for finding in ranked) > MOST_LISTED
-    asked = ShownQuestions(waits_for_fix=True) if is_crowded else choose_questions(report, room - shorter.size)
-    selection = _fitting(longer, shorter, room - asked.size, options) or _select(report, ranked, 1, options)
-    body = _finding_lines(report, selection, sources, options)
-    return "\n".join([*start, *body, *unproven, *question_lines(report, asked, options), *end]) + "\n"
+    asked = ShownQuestions(waits_for_fix=True) if is_crowded else choose_questions(report, room - usual.size)
+    selection = _fitting(preferred, usual, room - asked.size, options)
+    if selection is None:
+        selection = _select(report, ranked, most_whole=1, options=options)
+    return _finding_lines(report, selection, sources, options), question_lines(report, asked, options)
 
 
 def _fitting(longer: _Selection, usual: _Selection, room: int, options: RenderOptions) -> _Selection | None:
@@ -156,7 +177,7 @@ def _listed_information(
 ) -> list[ReportedFinding]:
     """Return the `info` findings that get a line. The verdict counts the others."""
     listed = worst_core_risks(information) if has_urgent else [finding for finding in information if finding.harm]
-    # All limits and defaults depend on the technology. A draft guesses it, and nobody can correct that here.
+    # An unknown technology disables its limits and defaults, so it is listed if there is a manifest to correct.
     if not report.drafted:
         listed += [finding for finding in information if finding.code == UNKNOWN_TECHNOLOGY]
     return listed

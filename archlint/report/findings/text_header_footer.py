@@ -36,7 +36,7 @@ _REASONS_SHOWN = 5
 
 def first_lines(report: Report, options: RenderOptions) -> list[str]:
     """Return the lines that say which environment and files were read and which not, if a repository was searched."""
-    if report.inventory is None or report.summary.no_verdict or _is_brief(report, options.fail_on):
+    if report.inventory is None or report.summary.no_verdict or _is_passing_change(report, options.fail_on):
         return []
     from archlint.report.inventory import what_was_read
 
@@ -50,7 +50,7 @@ def last_lines(report: Report, options: RenderOptions) -> Iterator[str]:
         yield from _paragraph(text, options)
     for fault in report.faults:
         yield from (paint(line, "error", options.color) for line in _paragraph(fault_line(fault), options))
-    if _is_brief(report, options.fail_on):
+    if _is_passing_change(report, options.fail_on):
         yield from not_checked_lines(report, options) if options.show_unknown else ()
         yield paint(visible(verdict_line(report, options.fail_on)), "strong", options.color)
         return
@@ -75,7 +75,7 @@ def _verdict_sentences(report: Report, fail_on: str) -> list[str]:
     if summary.no_verdict:
         return [as_sentence(counts_line(summary))]
     sentences = verdict_of(report, fail_on).sentences(_findings_in_short(report, fail_on))
-    if report.since is not None and not _is_brief(report, fail_on):
+    if report.since is not None and not _is_passing_change(report, fail_on):
         from archlint.report.findings.gate_summary import not_shown_sentences
 
         sentences += not_shown_sentences(report, report.since)
@@ -134,7 +134,7 @@ def _verdict_lines(report: Report, options: RenderOptions) -> Iterator[str]:
     return (paint(line, "error" if has_failed else "strong", options.color) for line in lines)
 
 
-def _is_brief(report: Report, fail_on: str) -> bool:
+def _is_passing_change(report: Report, fail_on: str) -> bool:
     """Return whether the run is for a change that passes. Such a run ends with one line, not a full audit."""
     is_change = report.since is not None and not report.summary.no_verdict
     return is_change and exit_codes.exit_code(report, fail_on) == exit_codes.CLEAN
@@ -164,7 +164,7 @@ def _findings_in_short(report: Report, fail_on: str) -> str:
         from archlint.report.findings.gate_summary import headline
 
         text = headline(report, report.since, f" ({severities})" if severities else "")
-        return text + _files_compared(report) if _is_brief(report, fail_on) else text
+        return text + _files_compared(report) if _is_passing_change(report, fail_on) else text
     extent = "the files that could be read" if summary.read_share < 1 else _size_text(summary)
     suppressed = f"; {summary.suppressed:,} suppressed" if summary.suppressed else ""
     return (severities or f"no findings in {extent}") + suppressed + _without_objective(report)

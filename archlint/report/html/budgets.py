@@ -17,8 +17,8 @@ from archlint.report.html.markup import Html, join_html, tag
 from archlint.report.html.words import section, with_code
 from archlint.time_units import THIRTY_DAYS, YEAR
 
-SPENDERS = 8
-OPEN = 4
+MAX_SOURCES = 8
+EXPANDED_FLOWS = 4
 """The number of flows that are shown at once. The others are collapsed."""
 
 
@@ -29,12 +29,14 @@ def budgets(review: Review) -> Html | str:
         return ""
     parts = [_flow_block(flow, review.owners) for flow in flows]
     more = tag(
-        "details", tag("summary", counted(len(flows) - OPEN, "more flow")), tag("div", parts[OPEN:], class_="two")
+        "details",
+        tag("summary", counted(len(flows) - EXPANDED_FLOWS, "more flow")),
+        tag("div", parts[EXPANDED_FLOWS:], class_="two"),
     )
     lead = "Each flow's expected downtime per 30 days by cause, compared with what its SLO allows."
     return section(
-        "budgets", "Error budgets", lead, tag("div", parts[:OPEN], class_="two"),
-        more if len(flows) > OPEN else "",
+        "budgets", "Error budgets", lead, tag("div", parts[:EXPANDED_FLOWS], class_="two"),
+        more if len(flows) > EXPANDED_FLOWS else "",
     )  # fmt: skip
 
 
@@ -57,27 +59,34 @@ def _waterfall_chart(flow: FlowSloResult, owners: Mapping[str, str]) -> Html:
     """Return a chart of the seconds that each part loses in 30 days, compared with the allowed downtime."""
     assert flow.availability is not None
     allowed = (1 - flow.availability) * THIRTY_DAYS
-    spenders = [part for part in flow.spenders if part.share >= 0.005]
-    shown = spenders[:SPENDERS]
-    others = spenders[SPENDERS:]
-    lost = [(_label(part, owners), part.downtime / YEAR * THIRTY_DAYS) for part in shown]
-    if others:
-        lost.append((f"{len(others)} more", sum(part.downtime for part in others) / YEAR * THIRTY_DAYS))
+    lost = _monthly_downtimes(flow, owners)
     total = sum(part.downtime for part in flow.spenders) / YEAR * THIRTY_DAYS
-    scale = 1.12 * max(total, allowed, 1e-9)
+    axis_seconds = 1.12 * max(total, allowed, 1e-9)
     rows = list[Html]()
     offset = 0.0
     for name, seconds in lost:
-        rows.append(tag("tr", _cells(name, _bar(offset, seconds, scale), seconds)))
+        rows.append(tag("tr", _cells(name, _bar(offset, seconds, axis_seconds), seconds)))
         offset += seconds
     is_over = exceeds(total, allowed)
-    sum_bar = [_bar(0, min(total, allowed), scale), _bar(allowed, total - allowed, scale, "over") if is_over else ""]
+    sum_bar = [
+        _bar(0, min(total, allowed), axis_seconds),
+        _bar(allowed, total - allowed, axis_seconds, "over") if is_over else "",
+    ]
     title = "Known total" if has_unknown_parts(flow) else "Total"
     rows.append(tag("tr", _cells(title, sum_bar, total, bad=is_over), class_="total"))
     limit = tag("td", tag("span", f"{show(allowed, 's')} allowed"), class_="bar")
     head = tag("tr", tag("th", "Downtime in 30 days", scope="col"), limit, tag("td"))
-    style = f"--limit:{100 * allowed / scale:.2f}%"
+    style = f"--limit:{100 * allowed / axis_seconds:.2f}%"
     return tag("table", tag("thead", head), tag("tbody", rows), class_="fall", style=style)
+
+
+def _monthly_downtimes(flow: FlowSloResult, owners: Mapping[str, str]) -> list[tuple[str, float]]:
+    """Return the label and seconds per 30 days of the largest sources of downtime, then the sum of smaller ones."""
+    sources = [part for part in flow.spenders if part.share >= 0.005]
+    downtimes = [(_label(part, owners), part.downtime / YEAR * THIRTY_DAYS) for part in sources[:MAX_SOURCES]]
+    if others := sources[MAX_SOURCES:]:
+        downtimes.append((f"{len(others)} more", sum(part.downtime for part in others) / YEAR * THIRTY_DAYS))
+    return downtimes
 
 
 def _label(part: Spender, owners: Mapping[str, str]) -> str:

@@ -19,7 +19,7 @@ from archlint.report.html.words import breakable, counts, section, table, with_c
 
 WORST = 7
 FIRST_STEPS = 4
-STEPS = 2
+MAX_ITEMS_PER_TERM = 2
 MAX_DEPTH = 12
 """The most calls in a row that the tree for phones follows."""
 
@@ -134,24 +134,37 @@ def _outage_article(outage: Outage, review: Review) -> Html:
     if loss is not None and loss.budget is not None:
         downtime = f"{budget_text(loss)} of the error budget: {yearly_downtime_text(loss)}"
         rows += [tag("dt", "Downtime"), tag("dd", downtime)]
-    if impact.timeline:
-        rows += [tag("dt", "Timeline"), *(tag("dd", stage) for stage in stage_sentences(impact))]
-    if deadlines := [sentence for messages in impact.messages for sentence in deadline_sentences(messages)]:
-        rows += [tag("dt", "Messages"), *(tag("dd", sentence) for sentence in deadlines[:STEPS])]
-    if impact.notes:
-        rows += [tag("dt", "Note"), *(tag("dd", note) for note in impact.notes[:STEPS])]
-    if impact.failed:
-        rows += [tag("dt", "Cascading failures"), *(tag("dd", failed.reason) for failed in impact.failed[:STEPS])]
-    if affected and impact.call:
-        teams = [f"{team} ({contact})" if contact else team for team, contact in impact.contacts.items()]
-        rows += [tag("dt", "Escalate to"), tag("dd", listed(teams, most=3))]
-    if affected and impact.first:
-        rows += [tag("dt", "First steps"), *(tag("dd", step) for step in impact.first[:FIRST_STEPS])]
-    if affected and impact.leave:
-        rows += [tag("dt", "Do not restart"), *(tag("dd", cache) for cache in impact.leave[:STEPS])]
+    rows += _course_terms(outage)
+    if affected:
+        rows += _response_terms(outage)
     states = json.dumps(dict(outage.states), ensure_ascii=False, separators=(",", ":"))
     title = tag("h3", f"{outage.name} is down")
     return tag("article", title, tag("dl", rows), data_outage=outage.name, data_states=states)
+
+
+def _course_terms(outage: Outage) -> Iterator[Html]:
+    """Yield the definition list entries on how an outage unfolds."""
+    impact = outage.impact
+    deadlines = [sentence for messages in impact.messages for sentence in deadline_sentences(messages)]
+    yield from _term("Timeline", list(stage_sentences(impact)))
+    yield from _term("Messages", deadlines[:MAX_ITEMS_PER_TERM])
+    yield from _term("Note", impact.notes[:MAX_ITEMS_PER_TERM])
+    yield from _term("Cascading failures", [failed.reason for failed in impact.failed[:MAX_ITEMS_PER_TERM]])
+
+
+def _response_terms(outage: Outage) -> Iterator[Html]:
+    """Yield the definition list entries on how to respond to an outage."""
+    impact = outage.impact
+    if impact.call:
+        teams = [f"{team} ({contact})" if contact else team for team, contact in impact.contacts.items()]
+        yield from _term("Escalate to", [listed(teams, most=3)])
+    yield from _term("First steps", impact.first[:FIRST_STEPS])
+    yield from _term("Do not restart", impact.leave[:MAX_ITEMS_PER_TERM])
+
+
+def _term(title: str, texts: Sequence[str]) -> list[Html]:
+    """Return a definition list's term with its descriptions, or nothing if it has none."""
+    return [tag("dt", title), *(tag("dd", text) for text in texts)] if texts else []
 
 
 def _flow_terms(flow: AffectedFlow, budgets_last: Mapping[str, float]) -> Iterator[Html]:

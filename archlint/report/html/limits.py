@@ -24,7 +24,7 @@ from archlint.report.html.markup import Html, tag
 from archlint.report.html.words import section, table, with_code
 
 TICKS = (0.25, 0.5, 1, 2, 4, 8)
-LEAST = 0.2
+MIN_MULTIPLE = 0.2
 SHOWN = 14
 
 
@@ -34,20 +34,7 @@ def limits(review: Review) -> Html | str:
     disks = review.headroom.disks
     if not bottlenecks and not disks:
         return ""
-    ticks = tag(
-        "td",
-        (
-            tag(
-                "span",
-                f"{tick:g}x",
-                style=f"left:{_position(tick):.2f}%",
-                class_="one" if tick == 1 else None,
-            )
-            for tick in TICKS
-        ),
-        class_="bar",
-    )
-    heads = (tag("td"), tag("td"), ticks, "Usage at peak", "Setting", "Projected")
+    heads = (tag("td"), tag("td"), _axis_cell(), "Usage at peak", "Setting", "Projected")
     rows = [
         tuple(_limit_cells(limit) if isinstance(limit, CapacityLimit) else _disk_cells(limit))
         for limit in merge_by_date(bottlenecks[:SHOWN], disks)
@@ -69,24 +56,34 @@ def limits(review: Review) -> Html | str:
     )  # fmt: skip
 
 
+def _axis_cell() -> Html:
+    """Return the header cell that labels the multiples of peak load above the bars."""
+    labels = (
+        tag("span", f"{tick:g}x", style=f"left:{_position(tick):.2f}%", class_="one" if tick == 1 else None)
+        for tick in TICKS
+    )
+    return tag("td", labels, class_="bar")
+
+
 def _position(multiple: float) -> float:
     """Return where a multiple of the load lies on the logarithmic scale, in percent from the left."""
-    low = math.log(LEAST)
+    low = math.log(MIN_MULTIPLE)
     high = math.log(MAX_MULTIPLE * 1.2)
-    return 100 * (math.log(min(max(multiple, LEAST), MAX_MULTIPLE)) - low) / (high - low)
+    return 100 * (math.log(min(max(multiple, MIN_MULTIPLE), MAX_MULTIPLE)) - low) / (high - low)
 
 
 def _limit_cells(limit: CapacityLimit) -> Iterator[Html]:
     """Yield the table cells of a capacity limit."""
-    ends = sorted((_position(limit.at), _position(1)))
-    past = "past" if limit.at < 1 else None
-    bar = tag("b", class_=past, style=f"left:{ends[0]:.2f}%;width:{ends[1] - ends[0]:.2f}%")
-    yield tag("td", full_at_text(limit), class_="n bad" if past else "n")
+    # The bar runs between today's peak (1x) and the multiple of it that reaches the limit.
+    left, right = sorted((_position(limit.at), _position(1)))
+    exceeded_class = "past" if limit.at < 1 else None
+    bar = tag("b", class_=exceeded_class, style=f"left:{left:.2f}%;width:{right - left:.2f}%")
+    yield tag("td", full_at_text(limit), class_="n bad" if exceeded_class else "n")
     yield tag("th", limit.component, tag("span", f" {limit.resource_title}"), scope="row")
     yield tag("td", bar, class_="bar", style=f"--one:{_position(1):.2f}%")
     yield tag("td", usage_text(limit), class_="why")
     yield tag("td", tag("code", how_to_raise(limit), title=limit.field), class_="why")
-    yield tag("td", when_passed(limit), class_="bad" if past else None)
+    yield tag("td", when_passed(limit), class_="bad" if exceeded_class else None)
 
 
 def _disk_cells(disk: FillingDisk) -> Iterator[Html]:

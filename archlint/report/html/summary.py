@@ -85,12 +85,18 @@ def _worst_loss(review: Review) -> tuple[Html, Html]:
 def _first_limit(review: Review) -> tuple[Html, Html]:
     """Return the verdict of `archlint headroom`, with the resource that is full first."""
     text, *others = verdict_sentences(review.headroom)
-    if review.headroom.behind and any(limit.resource == "consumers" for limit in review.headroom.limits[:1]):
-        others.append(MESSAGES_CAN_WAIT)
-    used = [f"{limit.component} {limit.resource_title}: {usage_text(limit)}" for limit in review.headroom.limits[:1]]
+    usage = ""
+    if review.headroom.limits:
+        first = review.headroom.limits[0]
+        usage = f"{first.component} {first.resource_title}: {usage_text(first)}"
+        has_lagging_consumers = bool(review.headroom.behind)
+        if has_lagging_consumers and first.resource == "consumers":
+            others.append(MESSAGES_CAN_WAIT)
+    remark = others[0] if others else ""
     unknown = review.headroom.unknown
-    unstated = f"Capacity isn't declared for {listed_names(unknown, most=3)}" if unknown else ""
-    return _fact("Headroom", "headroom" if used else None, f"{text}.", *others[:1], *used, unstated)
+    undeclared = f"Capacity isn't declared for {listed_names(unknown, most=3)}" if unknown else ""
+    link = "headroom" if usage else None
+    return _fact("Headroom", link, f"{text}.", remark, usage, undeclared)
 
 
 def _cost(review: Review) -> tuple[Html, Html]:
@@ -128,23 +134,28 @@ def _fix_first_list(review: Review) -> Iterator[Html]:
     if not risks:
         yield tag("p", "No errors or warnings.", class_="soft")
     top_findings = worst_of_each_check(risks or findings)[:FIRST]
-    of_loss = _finding_of_worst_loss(review, [*top_findings, *sorted(findings, key=by_urgency)])
-    if of_loss is not None and of_loss not in top_findings:
-        top_findings.append(of_loss)
+    about_worst_failure = _finding_of_worst_loss(review, [*top_findings, *sorted(findings, key=by_urgency)])
+    if about_worst_failure is not None and about_worst_failure not in top_findings:
+        top_findings.append(about_worst_failure)
     if top_findings:
         yield tag(
-            "ol", (_fix_item(review, finding, is_of_loss=finding is of_loss) for finding in top_findings), class_="fix"
+            "ol",
+            (_fix_item(review, finding, is_of_loss=finding is about_worst_failure) for finding in top_findings),
+            class_="fix",
         )
-    # A finding on high utilisation names no loss, but its fix may cover a lost instance.
-    if of_loss is None and review.worst_loss is not None and not review.worst_loss[0].instance_of:
-        yield tag("p", _unreported_loss_text(review.worst_loss[0]), class_="soft")
+    if about_worst_failure is None and review.worst_loss is not None:
+        worst, _ = review.worst_loss
+        # Don't call the loss of one instance unreported, because a finding on high utilisation may cover it.
+        if not worst.instance_of:
+            yield tag("p", _unreported_loss_text(worst), class_="soft")
 
 
 def _finding_of_worst_loss(review: Review, findings: list[ReportedFinding]) -> ReportedFinding | None:
     """Return the first of the findings that is about the worst loss, or None."""
     if review.worst_loss is None:
         return None
-    name = review.worst_loss[1].name
+    _, outage = review.worst_loss
+    name = outage.name
     for finding in findings:
         if any(name in named.lost for named in (finding, *finding.repeats)):
             return finding

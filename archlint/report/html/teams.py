@@ -13,9 +13,9 @@ from archlint.report.analysis.ranking_text import downtime_text, sla_text
 from archlint.report.html.markup import Html, tag
 from archlint.report.html.words import section, table
 
-NONE = "owner not set"
+NO_OWNER = "owner not set"
 TIERS = ("critical", "important", "best-effort")
-CROSSING = 12
+MAX_CROSS_TEAM_ROWS = 12
 
 
 def teams(review: Review) -> Html | str:
@@ -23,7 +23,7 @@ def teams(review: Review) -> Html | str:
     owned: defaultdict[str, list[str]] = defaultdict(list)
     for part in review.graph.parts:
         if part.kind not in ("client", "external"):
-            owned[review.owners.get(part.name, NONE)].append(part.name)
+            owned[review.owners.get(part.name, NO_OWNER)].append(part.name)
     if len(owned) < 2:
         return ""
     errors, warnings = (_findings_by_team(review, severity) for severity in (ERROR, WARNING))
@@ -50,7 +50,7 @@ def teams(review: Review) -> Html | str:
 def _findings_by_team(review: Review, severity: Severity) -> Counter[str]:
     """Count the findings of one severity for each team."""
     findings = (finding for finding in distinct_findings(review.report.findings) if finding.severity == severity)
-    return Counter(review.team_of(finding) or NONE for finding in findings)
+    return Counter(review.team_of(finding) or NO_OWNER for finding in findings)
 
 
 def _right_header(text: str) -> Html:
@@ -68,21 +68,22 @@ def _cross_team_table(review: Review) -> Html:
         return tag("p", "No single failure in one team takes down another team's flow.", class_="soft")
     heads = ("Failure", "Owner", "Takes down", _right_header("Downtime per year"))
     note = tag("p", "Single failures that take down another team's flows.", class_="note")
-    return tag("div", table(heads, rows[:CROSSING], "plain"), note)
+    return tag("div", table(heads, rows[:MAX_CROSS_TEAM_ROWS], "plain"), note)
 
 
 def _cross_team_rows(review: Review) -> Iterator[tuple[Html, ...]]:
     """Yield a row for each single failure that stops a flow of another team."""
     for loss in review.ranking.sets:
-        owner = review.owners.get(loss.instance_of or loss.lost[0])
+        component = loss.instance_of or loss.lost[0]
+        owner = review.owners.get(component)
         if len(loss.lost) > 1 or owner is None:
             continue
-        others = [flow.flow for flow in loss.flows if review.flow_owners.get(flow.flow, owner) != owner]
-        if others:
-            allowed = sla_text(loss) and tag("small", f" SLA allows {sla_text(loss)}")
+        other_teams_flows = [flow.flow for flow in loss.flows if review.flow_owners.get(flow.flow, owner) != owner]
+        if other_teams_flows:
+            sla_note = sla_text(loss) and tag("small", f" SLA allows {sla_text(loss)}")
             cells = (
                 tag("td", owner),
-                tag("td", listed(others, most=3)),
-                tag("td", downtime_text(loss), allowed, class_="n"),
+                tag("td", listed(other_teams_flows, most=3)),
+                tag("td", downtime_text(loss), sla_note, class_="n"),
             )
             yield tag("th", loss.lost[0], scope="row"), *cells

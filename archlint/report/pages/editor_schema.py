@@ -30,7 +30,7 @@ _HINTS = {
     "Reference": "Use a component name: name, broker/topic or system/name.",
     "OriginText": "Start with read, default, measured or estimated.",
 }
-_NOTHING = {"type": "string", "pattern": "$."}
+_REJECT_ALL = {"type": "string", "pattern": "$."}
 """No value matches it. `false` says the same, but cannot have a message."""
 
 
@@ -45,10 +45,15 @@ def editor_schema(technologies: Iterable[str]) -> str:
     for name, fields in _fields_by_definition().items():
         holder = definitions[name] if name else root
         holder["properties"] = {key: _with_page(child, fields[key]) for key, child in holder["properties"].items()}
-    text = as_text(as_draft_07({**root, "$defs": definitions}))
-    # Without margins, and without lines that only close a bracket, it stays below the 500 kB that pre-commit allows.
-    text = re.sub(r'(?m)^ +(?:("[\w$-]+":) )?', r"\1", text)
-    return re.sub(r"\n(?=[\]}])", "", text)
+    return _compact(as_text(as_draft_07({**root, "$defs": definitions})))
+
+
+def _compact(json_text: str) -> str:
+    """Shrink indented JSON, so that the schema stays below the 500 kB that pre-commit allows."""
+    indent_and_key = r'(?m)^ +(?:("[\w$-]+":) )?'
+    newline_before_closing_bracket = r"\n(?=[\]}])"
+    unindented = re.sub(indent_and_key, r"\1", json_text)
+    return re.sub(newline_before_closing_bracket, "", unindented)
 
 
 def _fields_by_definition() -> dict[str, dict[str, DocumentedField]]:
@@ -92,17 +97,15 @@ def _number_or_text(text: str) -> str | int | float:
 def _with_messages(schema: Schema, definitions: Schema, name: str = "") -> Schema:
     """Return the schema with an error message for each pattern and choice. `name` names its definition.
 
-    The example of a type moves into the message: as a value to offer, it fits few fields of that type.
+    A type's example moves into the message, or editors would suggest it for every field of that type.
     """
     reference = {"$ref": _REFERENCE + name} if name else schema
     if "anyOf" in schema and "properties" not in schema:
-        return _without_keys(schema, "anyOf", "examples") | _choice_schema(
-            schema, definitions, _error_message(reference, definitions)
-        )
+        choice = _choice_schema(schema, definitions, _error_message(reference, definitions))
+        return _without_keys(schema, "anyOf", "examples") | choice
     if "pattern" in schema:
-        return _without_keys(schema, "examples") | {
-            "errorMessage": _HINTS.get(name) or _error_message(reference, definitions)
-        }
+        message = _HINTS.get(name) or _error_message(reference, definitions)
+        return _without_keys(schema, "examples") | {"errorMessage": message}
     rewritten = each_subschema(schema, lambda child: _with_messages(child, definitions))
     if "propertyNames" in schema:
         rewritten["propertyNames"] = schema["propertyNames"] | {"errorMessage": _HINTS["Name"]}
@@ -114,17 +117,18 @@ def _choice_schema(schema: Schema, definitions: Schema, message: str) -> Schema:
     # With `anyOf`, a mistake inside a mapping would be reported as "expected a number".
     allowed = list[Schema]()
     branches = list[Schema]()
-    words = list[object]()
-    for name, arm in alternatives(schema, definitions):
-        option = {"$ref": _REFERENCE + name} if name else arm
-        if arm.get("type") in ("object", "array"):
-            allowed.append({"type": arm["type"]})
+    suggested_values = list[object]()
+    for name, alternative in alternatives(schema, definitions):
+        option = {"$ref": _REFERENCE + name} if name else alternative
+        if alternative.get("type") in ("object", "array"):
+            allowed.append({"type": alternative["type"]})
             branches.append({"if": allowed[-1], "then": _with_messages(option, definitions)})
         else:
             allowed.append(option)
-            words += [word for word in arm.get("enum", [arm.get("const")]) if word]
-    branches += [{"examples": words}] if words else []
-    choice: Schema = {"if": {"anyOf": allowed}, "else": _NOTHING | {"errorMessage": message}}
+            suggested_values += [word for word in alternative.get("enum", [alternative.get("const")]) if word]
+    if suggested_values:
+        branches.append({"examples": suggested_values})
+    choice: Schema = {"if": {"anyOf": allowed}, "else": _REJECT_ALL | {"errorMessage": message}}
     return choice | {"allOf": branches} if branches else choice
 
 

@@ -25,6 +25,32 @@ def explanation_of_field(
     field: DocumentedField, checks: Iterable[Check], others: Iterable[DocumentedField] = ()
 ) -> Explanation:
     """Return the page of a field. `others` are the fields that the topic can also mean."""
+    properties = _field_properties(field)
+    text_properties = {_LABELS.get(key, key): value for key, value in properties.items() if value}
+    # Kept for JSON compatibility only: the list misses checks that read the field through a helper or an analysis.
+    properties["read by"] = readers(field, checks)
+    subfields = parts_of(field)
+    namesakes = _with_other_meanings(field, others)
+    sections = {
+        **{heading: _field_list(group) for heading, group in group_fields(field, subfields).items()},
+        "Other fields with this name": "\n".join(_field_bullet(other.route, other) for other in namesakes),
+    }
+    description = field.description or manifest_fields()[field.route.rstrip(".*")].description
+    json_item = {
+        "route": field.route,
+        "description": description,
+        **properties,
+        "parts": [part.key for part in subfields],
+    }
+    json_item["others"] = [other.route for other in namesakes]
+    sections = {heading: text for heading, text in sections.items() if text}
+    return Explanation(
+        "field", field.route, description, properties=text_properties, sections=sections, examples={}, item=json_item
+    )
+
+
+def _field_properties(field: DocumentedField) -> dict[str, Any]:
+    """Return short facts on a field by JSON key: its values, its short form, and the question that asks for it."""
     question = field_questions().get(field.route)
     properties: dict[str, Any] = {"values": field.values, "example": question.example if question else field.example}
     if field.main:
@@ -36,22 +62,7 @@ def explanation_of_field(
             "found in": question.found,
             "worst answer": question.at_stake(),
         }
-    text_properties = {_LABELS.get(key, key): value for key, value in properties.items() if value}
-    # Kept for JSON compatibility only: the list misses checks that read the field through a helper or an analysis.
-    properties["read by"] = readers(field, checks)
-    parts = parts_of(field)
-    different = _with_other_meanings(field, others)
-    sections = {
-        **{heading: _field_list(group) for heading, group in group_fields(field, parts).items()},
-        "Other fields with this name": "\n".join(_field_bullet(other.route, other) for other in different),
-    }
-    description = field.description or manifest_fields()[field.route.rstrip(".*")].description
-    item = {"route": field.route, "description": description, **properties, "parts": [part.key for part in parts]}
-    item["others"] = [other.route for other in different]
-    sections = {heading: text for heading, text in sections.items() if text}
-    return Explanation(
-        "field", field.route, description, properties=text_properties, sections=sections, examples={}, item=item
-    )
+    return properties
 
 
 def readers(field: DocumentedField, checks: Iterable[Check]) -> list[str]:

@@ -25,13 +25,15 @@ def fields_named(topic: str) -> list[DocumentedField]:
     words = _split_route(topic)
     if not words:
         return []
-    if " " in topic.strip():  # `pool size`; in a sentence no word is the name of a component
+    if " " in topic.strip():  # a phrase such as `pool size`, which must end in a field's key
         candidates = [manifest_fields()[route] for route in _routes_ending_with(words)]
         return [field for field in candidates if field.key == words[-1]]
-    from_root = list(_routes_below("", words))
-    by_ending = _routes_ending_with(words) if len(words) == 1 or not from_root else []
-    routes = (from_root + by_ending) or _with_a_list_left_out(words)
-    if not routes and words[0] not in manifest_fields():  # as a question shows it: `orders-db.backup`
+    routes = list(_routes_below("", words))
+    if len(words) == 1 or not routes:  # it may be only the end of a route: `timeout`
+        routes += _routes_ending_with(words)
+    if not routes:
+        routes = _with_a_list_left_out(words)
+    if not routes and words[0] not in manifest_fields():  # it may start with a component: `orders-db.backup`
         routes = _routes_in_items(words[1:], "")
     return [manifest_fields()[route] for route in dict.fromkeys(routes)]
 
@@ -63,7 +65,11 @@ def _spellings(word: str) -> tuple[str, ...]:
 
 
 def _routes_below(route: str, words: Sequence[str]) -> Iterator[str]:
-    """Yield the routes that `words` reach from `route`. A word is tried as a key first, then as a name."""
+    """Yield the schema routes that the typed `words` may mean, starting at `route`.
+
+    A word may be a key, or the name of an item, which routes write as `*`. So `services web replicas` and `services
+    replicas` both give `services.*.replicas`.
+    """
     if not words:
         yield route
         return
@@ -74,8 +80,10 @@ def _routes_below(route: str, words: Sequence[str]) -> Iterator[str]:
         yield from _routes_below(key, words[1:])
     if item not in fields:
         return
-    if not parts_of(fields[item]):  # the keys of `settings` have dots of their own
-        yield from _routes_below(item, words[1:] if f"{item}.*" in fields else ())
+    if not parts_of(fields[item]):
+        # The items are plain values, as in `settings`. Their names may have dots, and so use up all the words.
+        has_nested_items = f"{item}.*" in fields
+        yield from _routes_below(item, words[1:] if has_nested_items else ())
         return
     # The item's name may have been left out, as in `services.replicas`.
     if words[0] != "*":

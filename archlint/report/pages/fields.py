@@ -43,7 +43,7 @@ _NOUNS = {
 }
 _FREE_TEXT = ("Label", "Name", "Reference")
 """The example of one of these types fits few of its fields."""
-_PROOF = ("proven", "failed", "fingerprint")
+_KEYS_LISTED_LAST = ("proven", "failed", "fingerprint")
 """Every control has these, so they are listed after its own fields."""
 _KINDS = {
     "object": ["a mapping"],
@@ -72,7 +72,7 @@ class DocumentedField:
 
     @property
     def own(self) -> str:
-        """Return the route as checks name it: relative to its component, call or flow."""
+        """Return the route after its last `*`, as checks name it: `pool.size` for `services.*.calls.*.pool.size`."""
         return self.route.rpartition("*.")[2]
 
     @property
@@ -101,25 +101,25 @@ def manifest_fields() -> dict[str, DocumentedField]:
 def _walk_fields(route: str, schema: Schema, definitions: Schema, within: tuple[str, ...]) -> Iterator[DocumentedField]:
     """Yield the field at `route` and all fields below it. `within` names the enclosing definitions, to stop cycles."""
     arms = list(alternatives(schema, definitions))
-    below = [
-        (f"{route}{step}", child, name)
-        for name, arm in arms
-        if not name or name not in within
-        for step, child in _child_schemas(arm)
-    ]
-    parts = tuple(path for path, _, _ in below if not path.endswith("*"))
+    children: list[tuple[str, Schema, str]] = []
+    for definition_name, arm in arms:
+        is_cycle = definition_name and definition_name in within
+        if not is_cycle:
+            children += [(f"{route}{step}", child, definition_name) for step, child in _child_schemas(arm)]
+    # `*` stands for the items of a list or mapping, which aren't named subfields.
+    subfields = tuple(path for path, _, _ in children if not path.endswith("*"))
     example = example_of(schema, definitions)
     description = schema.get("description") or next((arm["description"] for _, arm in arms if "description" in arm), "")
     holder = within[-1] if within else ""
     yield DocumentedField(
-        route, description, values_of(schema, definitions), example, parts, holder, _main_field(schema)
+        route, description, values_of(schema, definitions), example, subfields, holder, _main_field(schema)
     )
-    for path, child, name in below:
-        yield from _walk_fields(path, child, definitions, (*within, name))
+    for path, child, definition_name in children:
+        yield from _walk_fields(path, child, definitions, (*within, definition_name))
 
 
 def _main_field(schema: Schema) -> str:
-    """Return the key whose value may stand alone in place of the mapping, or "" if there is no short form."""
+    """Return the key that a single value sets, such as `attempts` for `retries: 3`, or "" without a short form."""
     for arm in schema.get("anyOf", [schema]):
         name = arm.get("$ref", "").removeprefix(_REFERENCE)
         if name.endswith(OR_SHORT):
@@ -134,6 +134,7 @@ def alternatives(schema: Schema, definitions: Schema) -> Iterator[tuple[str, Sch
     if "$ref" in schema:
         name = schema["$ref"].removeprefix(_REFERENCE)
         inner = definitions[name]
+        # Expand a plain union. A mapping, or a type with its own wording such as "a duration", stays whole.
         if "anyOf" in inner and "properties" not in inner and name not in _NOUNS:
             yield from alternatives(inner, definitions)
         else:
@@ -147,7 +148,7 @@ def alternatives(schema: Schema, definitions: Schema) -> Iterator[tuple[str, Sch
 
 def _child_schemas(schema: Schema) -> Iterator[tuple[str, Schema]]:
     """Yield the route step and schema of each property, and `.*` for the items of a list or mapping."""
-    for key, value in sorted(schema.get("properties", {}).items(), key=lambda field: field[0] in _PROOF):
+    for key, value in sorted(schema.get("properties", {}).items(), key=lambda field: field[0] in _KEYS_LISTED_LAST):
         yield f".{key}", value
     item_schema = schema.get("additionalProperties") or schema.get("items")
     if isinstance(item_schema, dict) and item_schema:

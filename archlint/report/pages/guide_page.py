@@ -8,4 +8,6 @@ from archlint.report.pages.explanation import Explanation
 
 def explanation_of_guide(guide: Guide) -> Explanation:
     item = {"id": guide.topic, "title": guide.title, "text": guide.text}
-    return Explanation("guide", guide.title, "", {}, {}, {}, item, guide.text)
+    return Explanation(
+        "guide", guide.title, summary="", properties={}, sections={}, examples={}, item=item, source=guide.text
+    )

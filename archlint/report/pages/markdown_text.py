@@ -92,4 +92,6 @@ def _on_one_line(text: str) -> str:
 
 
 def _escape(text: str) -> str:
-    return _BLOCK.sub(r"\g<0>\\", _MARKUP.sub(r"\\\g<0>", text))
+    escaped_inline = _MARKUP.sub(r"\\\g<0>", text)
+    # Also put a backslash before a sign that would start a list or underline a heading, as in `1\.` or `\-`.
+    return _BLOCK.sub(r"\g<0>\\", escaped_inline)

@@ -36,8 +36,8 @@ def as_text(
     if not rows:
         return "Nothing to test yet. Declare `flows`, each with a `peak` and `slo`.\n"
     experiments = group_by_experiment(row for row in rows if row.state is not State.PROVEN)
-    required = wrap(f"{summary(guarantees)} See `--guarantees`.", WIDTH) if guarantees else []
-    lines = [*wrap(proof_verdict(rows), WIDTH), *required, ""]
+    guarantee_lines = wrap(f"{summary(guarantees)} See `--guarantees`.", WIDTH) if guarantees else []
+    lines = [*wrap(proof_verdict(rows), WIDTH), *guarantee_lines, ""]
     end = _closing_lines(rows, experiments, today)
     blocks = [_experiment_lines(number, group, color) for number, group in enumerate(experiments[:SHOWN], 1)]
     # Drop the methods, last first, until everything fits with one line to spare for "Not shown".

@@ -25,6 +25,7 @@ def plugin_items(registry: Registry) -> list[Item]:
         item["entry_points"].append({"name": entry.name, "value": entry.value})
         if entry.distribution != BUILT_IN and configuration_of(entry):
             item["extend"] = f"plugin:{entry.distribution}"
+    # A key is a manifest block (`x-...`), or a check's code or name. Each check is listed once, by its code.
     for key, entry in registry.owners.items():
         if key.startswith("x-"):
             items[entry.label]["blocks"].append(key)

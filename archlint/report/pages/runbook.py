@@ -84,6 +84,7 @@ def as_markdown(pages: Sequence[RunbookPage], today: datetime.date, *, is_whole:
     explained: set[RecoveryStep] = set()
     for page in pages:
         blocks += short_page_blocks(page, shared, explained)
+        # Generic (`known`) steps and rollbacks repeat across pages, so their trade-offs are explained only once.
         explained.update(step for step in first_steps(page) if step.known or step.kind == "rollback")
     blocks += section("# What not to do", bullets(_shared_warning_text(*warning) for warning in shared.items()))
     if not is_short:
@@ -176,7 +177,7 @@ def _pages_by_symptom(symptoms: Mapping[RunbookPage, Sequence[str]]) -> dict[str
 
 
 def _as_data(page: RunbookPage) -> dict[str, object]:
-    """Return a page for JSON, which identifies a diagnostic query by `shows` alone."""
+    """Return a page as JSON data, without the display titles of its diagnostic queries (under the key `looks`)."""
     data = asdict(page, dict_factory=_public_fields)
     for diagnostic in data["looks"]:
         del diagnostic["title"]

@@ -27,12 +27,14 @@ _NO_DATA = "If a query returns no data, don't assume the component is healthy."
 
 def page_blocks(page: RunbookPage) -> list[str]:
     """Return the paragraphs of a whole page, without the parts that are empty."""
-    shown = {*affected_lines(page)[:HEAD_LINES], *time_lines(page)[:HEAD_LINES]}
+    shown_in_head = {*affected_lines(page)[:HEAD_LINES], *time_lines(page)[:HEAD_LINES]}
     drills = (line for line in page.drills if not line.is_untested)
-    about = [*(line for line in page.meaning if not line.answers), *(line for line in page.impact if line not in shown)]
+    # The overview gets what the head doesn't show. Lines tagged with `answers` belong to the head.
+    overview = [line for line in page.meaning if not line.answers]
+    overview += [line for line in page.impact if line not in shown_in_head]
     return [
         *_head_blocks(page, first_steps(page), warnings_of(page)),
-        *titled_list(escaped(f"Overview ({page.runs}, {page.file}:{page.line}):"), _fact_texts(about)),
+        *titled_list(escaped(f"Overview ({page.runs}, {page.file}:{page.line}):"), _fact_texts(overview)),
         *section("## Diagnosis", "\n".join(_diagnosis_lines(page.diagnostics)), _NO_DATA if page.diagnostics else ""),
         *titled_list("Known risks:", (escaped_with_fields(risk.text) for risk in page.risks)),
         *titled_list("Limits:", _fact_texts(page.limits)),
@@ -62,12 +64,14 @@ def short_page_blocks(
 
 def affected_lines(page: RunbookPage) -> list[RunbookLine]:
     """Return what users lose; where that is not known, what happens to callers and messages."""
+    # `answers` tags a line with the question that it answers. A line with a `field` only asks to set that field.
     users = [line for line in page.impact if line.answers == "who"]
     others = [line for line in page.impact if not line.answers and not line.field]
     return users or others or [RunbookLine("Unknown, because the manifest declares no flows.")]
 
 
 def time_lines(page: RunbookPage) -> list[RunbookLine]:
+    """Return the impact lines that say how much time there is to respond."""
     return [line for line in page.impact if line.answers == "time"] or [RunbookLine("No known deadline.")]
 
 
@@ -78,12 +82,12 @@ def first_steps(page: RunbookPage) -> list[RecoveryStep]:
 
 
 def warnings_of(page: RunbookPage) -> list[RunbookLine]:
-    """Return the warnings that say something about the component."""
+    """Return the page's warnings, without placeholders: requests to set a `field`, and the generic `NO_HASTE`."""
     return [warning for warning in page.avoid if not warning.field and warning != NO_HASTE]
 
 
 def _useful_steps(page: RunbookPage) -> list[RecoveryStep]:
-    """Return the steps that are worth a line. Nobody needs advice to read the log, only the command."""
+    """Return the page's steps, without a "check the logs" step that has no command and isn't a first step."""
     return [step for step in page.steps if step.command or step.kind != LOGS or step.is_first]
 
 
@@ -122,7 +126,8 @@ def missing_fields(page: RunbookPage) -> list[str]:
 
 def owner_text(page: RunbookPage) -> str:
     """Return the owner of a page with the contact, or "" if none is set."""
-    if page.owner.field:
+    asks_for_owner = bool(page.owner.field)
+    if asks_for_owner:
         return ""
     return escaped(f"{page.owner.text} ({page.contact})" if page.contact else page.owner.text)
 
