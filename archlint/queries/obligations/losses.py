@@ -187,9 +187,10 @@ def _may_take_time(loss: Loss) -> bool:
     if loss.domains:
         return True
     for component, _ in loss.instances:
-        may_fail_over = not isinstance(component, Service)
+        if not isinstance(component, Service):  # it may have to fail over
+            return True
         # A service may wait for a load balancer's health check, for the workloads that it hosts, or for autoscaling.
-        if may_fail_over or balancers_of(component) or guests_of(component) or growth_time(component):
+        if balancers_of(component) or guests_of(component) or growth_time(component):
             return True
     return False
 

@@ -130,9 +130,9 @@ def state_calls(workload: Workload, directory: Directory, objects: Objects, oper
 
     called_names = {target.name for target in evidence_by_target}
     for evidence in _addresses_of_init_containers(workload, objects):
-        target = directory.host(evidence.address.host, workload.namespace)
-        if target is not None and target.name != component.name and target.name not in called_names:
-            component.depend(target.name, evidence.origin.noted("waits for it at startup"), phase="startup")
+        awaited = directory.host(evidence.address.host, workload.namespace)
+        if awaited is not None and awaited.name != component.name and awaited.name not in called_names:
+            component.depend(awaited.name, evidence.origin.noted("waits for it at startup"), phase="startup")
 
 
 def _resolve_addresses(
