@@ -24,7 +24,7 @@ from archlint.importers.importing import importer_of
 from archlint.importers.reading.excerpts import excerpt_of, key_path, literal_at
 from archlint.importers.reading.expanded import DIALECT
 from archlint.manifest.fast_path.compiled import MODELS
-from archlint.manifest.field_paths import format_route
+from archlint.manifest.field_paths import format_route, key_route
 from archlint.manifest.layers import Deployment
 from archlint.manifest.text.problems import Path
 from archlint.plugin import Trait
@@ -354,8 +354,10 @@ def _chart_instruction(finding: ReportedFinding, subject: FixSubject, setter: st
         return Instruction()
     if subject.field == "failover":
         return redundancy_instruction(chart, subject.slug, pods=0, setter=setter)
+    if subject.field == "replication.factor":  # one data node next to an arbiter, where the fix raises `nodes`
+        _, count = advice_for_field(finding.alternatives, key_route(*subject.path[:2], "nodes"))
     is_autoscaled = bool(subject.origin.partner)  # the partner is the autoscaler's maximum
-    if subject.field not in ("nodes", "replicas") or is_autoscaled or not count.isdecimal():
+    if subject.field not in ("nodes", "replicas", "replication.factor") or is_autoscaled or not count.isdecimal():
         return Instruction()
     is_single = subject.has_one_node or Trait.SINGLE_INSTANCE in finding.traits
     has_default_replicas = subject.field == "replicas" and not setter
