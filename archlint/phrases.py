@@ -57,9 +57,11 @@ def on_one_line(text: str) -> str:
     first, *others = text.split("\n")
     pieces = [first.rstrip()]
     for line in filter(None, map(str.strip, others)):
-        if not re.match(_CLOSING_PUNCTUATION, line):
-            pieces.append(f" {line}" if pieces[-1] else line)
-        elif pieces[-1].endswith((".", "?", "!")):
+        previous = pieces[-1]
+        starts_with_punctuation = re.match(_CLOSING_PUNCTUATION, line)
+        if not starts_with_punctuation:
+            pieces.append(f" {line}" if previous else line)
+        elif previous.endswith((".", "?", "!")):  # the sentence needs no second full stop
             pieces.append(line.removeprefix("."))
         else:
             pieces.append(line)

@@ -223,7 +223,7 @@ def quantity(text: object) -> float:
 
     Use it for custom fields. A range returns its upper end. Raises ValueError if the text isn't a quantity.
     """
-    # An amount may be of anything (`50k users`), and so of a misspelt unit.
+    # Only bare numbers are parsed as "amount". It accepts any noun (`50k users`), so it would hide a misspelt unit.
     is_count = not isinstance(text, str) or _COUNT.fullmatch(text)
     for dimension in ("amount",) if is_count else _DIMENSIONS_WITH_UNIT:
         try:
@@ -658,14 +658,18 @@ def _subject_of(function: CheckFunction) -> str:
 
 
 def _kinds_in(annotation: object) -> str:
-    """Return the class names in an annotation, joined by " | ", without modules, quotes and `Union`."""
+    """Return the class names in an annotation, joined by " | ", without modules, quotes and `Union`.
+
+    `Change` keeps its type arguments, which default to `Object | Resource`. `EditedField` is never one of them, so it
+    stays outside the brackets: "Change[Object] | EditedField".
+    """
     text = annotation.__name__ if isinstance(annotation, type) else str(annotation)
     names = [name.rpartition(".")[2] for name in re.findall(r"[\w.]+", text)]
     names = [name for name in dict.fromkeys(names) if name not in ("Union", "ForwardRef")]
     if names[:1] == ["Change"]:
-        others = [name for name in names if name == "EditedField"]
-        kinds = sorted(set(names[1:]).difference(others))
-        return " | ".join([f"Change[{' | '.join(kinds) or 'Object | Resource'}]", *others])
+        outside_brackets = [name for name in names if name == "EditedField"]
+        type_arguments = sorted(set(names[1:]).difference(outside_brackets))
+        return " | ".join([f"Change[{' | '.join(type_arguments) or 'Object | Resource'}]", *outside_brackets])
     return " | ".join(names)
 
 

@@ -181,7 +181,7 @@ def _parse_range(low: str, high: str, text: str, dimension: Dimension, worst: Wo
     high_number, high_unit = _split_number_and_unit(high, text, dimension)
     if low_unit != high_unit:
         unit_of_high = _look_up_unit(high_number, high_unit, text, dimension)
-        low_unit = _unit_of_first(low_number, low_unit, unit_of_high, text, dimension)
+        low_unit = _unit_of_lower_bound(low_number, low_unit, unit_of_high, text, dimension)
     highest = _canonical_value(high_number, high_unit, text, dimension)
     lowest = _canonical_value(low_number, low_unit, text, dimension)
     if lowest >= highest:
@@ -190,20 +190,22 @@ def _parse_range(low: str, high: str, text: str, dimension: Dimension, worst: Wo
     return Ranged(lowest, highest, worst)
 
 
-def _unit_of_first(number: str, unit: str, last: Unit, text: str, dimension: Dimension) -> str:
-    """Return the full unit of a range's lower bound, such as `/s` in `800..1500/s`. `last` is the upper bound's."""
+def _unit_of_lower_bound(number: str, unit: str, upper: Unit, text: str, dimension: Dimension) -> str:
+    """Return the full unit of a range's lower bound, such as `/s` in `800..1500/s`."""
     if unit == "":
-        if last.scale and float(number):
+        # `1..2k/s` may start at 1 or at 1k. Only 0 is the same at any scale.
+        if upper.scale and float(number):
             raise UnitError(
-                f"`{text}` could start at either {number} or {number}{last.scale}",
+                f"`{text}` could start at either {number} or {number}{upper.scale}",
                 "unit",
-                advice=f"{number}{last.scale}..{text.partition('..')[2]}, or both bounds without {last.scale}",
+                advice=f"{number}{upper.scale}..{text.partition('..')[2]}, or both bounds without {upper.scale}",
             )
-        return last.base
-    if unit in SCALES and last.base and GRAMMARS[dimension].scaled:
-        return unit + last.base
-    if _look_up_unit(number, unit, text, dimension).base != last.base:
-        raise UnitError(f"the range `{text}` mixes units", "unit", advice=f"both bounds in {last.base}")
+        return upper.base
+    # In `1k..2k/s`, the lower bound has its scale and only lacks the base unit.
+    if unit in SCALES and upper.base and GRAMMARS[dimension].scaled:
+        return unit + upper.base
+    if _look_up_unit(number, unit, text, dimension).base != upper.base:
+        raise UnitError(f"the range `{text}` mixes units", "unit", advice=f"both bounds in {upper.base}")
     return unit
 
 
@@ -216,8 +218,11 @@ def _split_number_and_unit(part: str, text: str, dimension: Dimension) -> tuple[
     unit = match[2].rstrip()
     if dimension == "amount":
         noun_match = _COUNTED_NOUN.fullmatch(part.strip().removeprefix(number))
-        if noun_match and noun_match[2] not in NOT_THINGS:
-            return number, noun_match[1]
+        if noun_match:
+            scale, counted_noun = noun_match.groups()  # "k" and "users" in `50k users`
+            is_unit_or_number_word = counted_noun in NOT_THINGS
+            if not is_unit_or_number_word:
+                return number, scale
     return number, unit.replace(" ", "")
 
 
@@ -283,15 +288,23 @@ def meant_unit(unit: str, grammar: Grammar) -> str | None:
     # `B` for billion is written `G`.
     if grammar.scaled and unit[:1] == "B" and "G" + unit[1:] in grammar.units:
         return "G" + unit[1:]
-    for spelling in (unit, unit.lower(), unit[:1] + ALIASES.get(unit[1:], "?")):
+    # The first letter may be a scale such as `k`, followed by an alias. "?" matches no unit.
+    scaled_alias = unit[:1] + ALIASES.get(unit[1:], "?")
+    for spelling in (unit, unit.lower(), scaled_alias):
         alias = ALIASES.get(spelling, spelling)
         if alias in grammar.units:
             return alias
+
     if unit.endswith("b/s") and (bits := unit.replace("b/s", "bit/s")) in grammar.units:
         return f"{bits} for bits, or {unit.replace('b/s', 'B/s')} for bytes"
     for with_bytes in (unit + "B", unit.upper() + "B"):
         if with_bytes in grammar.units:
             return with_bytes
+    return _unit_ignoring_case(unit, grammar)
+
+
+def _unit_ignoring_case(unit: str, grammar: Grammar) -> str | None:
+    """Return the known unit that differs only in case. Among several, the first counts only if it is in bytes."""
     same_letters = [known for known in grammar.units if known.lower() == unit.lower()]
     if not same_letters:
         return None

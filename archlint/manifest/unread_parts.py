@@ -32,7 +32,8 @@ def _looks_like_a_part(path: Path, block: object) -> bool:
     model = _model_of_parts_at(path[:-1])
     if model is None or not isinstance(block, dict):
         return False
-    fields = {key for key, *_ in MODELS[model][0]}
+    field_definitions, _, _ = MODELS[model]
+    fields = {key for key, *_ in field_definitions}
     return 2 * len(fields.intersection(block)) >= len(block)
 
 
@@ -47,7 +48,8 @@ def _model_of_parts_at(path: Path) -> str | None:
 
 
 def _holds_anchor(document: Document, path: Path) -> bool:
+    """Return whether the value at the path, or any YAML node inside it, defines an anchor (`&name`)."""
     node = document.spans.node(path)
     nodes = document.spans.nodes
-    inner = () if node is None else range(node, nodes.after(node))
-    return any(document.text.startswith("&", nodes.starts[number]) for number in inner)
+    subtree = () if node is None else range(node, nodes.after(node))
+    return any(document.text.startswith("&", nodes.starts[number]) for number in subtree)

@@ -82,7 +82,10 @@ def compiled(stated: dict[str, Any], known: Known | None = None) -> Manifest:
 
 
 def _read_section(section: Section, value: Any, known: Known | None = None) -> Any:
-    """Return the specs of one section. Named items that are unchanged in the cache `known` are reused."""
+    """Return the specs of one section. Named items that are unchanged in the cache `known` are reused.
+
+    `known` maps (model, name) to (raw item, spec). Raises Deviation if the value has the wrong shape or a bad name.
+    """
     read = specs.section_reader(section.model)
     if section.shape == "one":
         return read(value)

@@ -23,7 +23,10 @@ class Guess(StrEnum):
 def is_certain(part: Part | Value) -> bool:
     """Return whether nothing in the value is unknown, at any depth. An absent value is certain."""
     if isinstance(part, Value):
-        return _is_raw_value_certain(part.part.value) and all(text and "${" not in text for text in part.templates())
+        if not _is_raw_value_certain(part.part.value):
+            return False
+        # A reference to another resource is unresolved if its text is empty or still has a `${...}` placeholder.
+        return all(text and "${" not in text for text in part.templates())
     return _is_raw_value_certain(part.value)
 
 
@@ -63,8 +66,15 @@ class Selectors:
             self._by_label.setdefault(namespace, {}).setdefault(key, {}).setdefault(text, []).append(selector)
 
     def possible(self, namespace: str, labels: Part) -> Iterator[Part]:
-        """Yield the selectors of the namespace that may match these labels."""
-        for key, by_text in self._by_label.get(namespace, {}).items():
+        """Yield the selectors of the namespace that may match these labels.
+
+        Each selector is indexed by the key and value of one label that it requires, or by "" if none is known.
+        """
+        for key, selectors_by_value in self._by_label.get(namespace, {}).items():
             label = labels[key]
-            groups = [by_text.get(label.text(), [])] if key and is_certain(label) else by_text.values()
+            groups: Iterable[list[Part]]
+            if key and is_certain(label):
+                groups = [selectors_by_value.get(label.text(), [])]
+            else:  # the index can't rule out any selector
+                groups = selectors_by_value.values()
             yield from (selector for group in groups for selector in group if may_select(selector, labels))

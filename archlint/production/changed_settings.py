@@ -21,9 +21,9 @@ from archlint.records import dataclass, field
 
 _Thing = Object | Resource | Inputs
 _MAX_DEPTH = 40
-_RELEASE = re.compile(r"[._](image|tag|version|checksum\w*|chart)$")
+_CHANGES_WITH_EACH_RELEASE = re.compile(r"[._](image|tag|version|checksum\w*|chart)$")
 """These change with every release."""
-_PROBE_FIELD = "health_check"
+_HEALTH_CHECK_FIELD = "health_check"
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,10 +40,10 @@ class Setting:
 
     def bears_on(self, keys: Sequence[str]) -> bool:
         """Return whether the setting may affect the manifest field at the path `keys`."""
-        # A probe has a timeout and retries of its own.
-        if self.has_word(_related_words((_PROBE_FIELD,))):
-            return keys[0] == _PROBE_FIELD
-        return self.has_word(_related_words(keys)) and not _RELEASE.search(self.path)
+        # A probe's timeout or retries affect only the health check, not the component's other timeouts and retries.
+        if self.has_word(_related_words((_HEALTH_CHECK_FIELD,))):
+            return keys[0] == _HEALTH_CHECK_FIELD
+        return self.has_word(_related_words(keys)) and not _CHANGES_WITH_EACH_RELEASE.search(self.path)
 
 
 class ChangedSettings:
@@ -54,20 +54,26 @@ class ChangedSettings:
         self._independent = independent
 
     def of_component(self, name: str, address: Address | None) -> Iterator[Setting]:
-        """Yield the changed settings of the component, and of what belongs to it, such as a ConfigMap or backup job."""
-        own = [thing for versions in self._versions for thing in versions if thing and thing.address == address]
-        names = {name, *(own_name for thing in own for own_name in _names_of(thing))}
-        own_text = " ".join(map(_text_of, own))
+        """Yield the changed settings of the component, and of what belongs to it, such as a ConfigMap or backup job.
+
+        Something belongs to the component if either mentions the other's name, unless it is marked as independent.
+        """
+        component_versions = [
+            thing for versions in self._versions for thing in versions if thing and thing.address == address
+        ]
+        component_names = {name, *(own_name for thing in component_versions for own_name in _names_of(thing))}
+        component_text = " ".join(map(_text_of, component_versions))
+
         for before, after in self._changed:
             thing = after or before
             assert thing is not None
-            text = f"{_text_of(before)} {_text_of(after)}"
+            changed_text = f"{_text_of(before)} {_text_of(after)}"
             if thing.address == address:
                 yield from _differences(_settings_of(before), _settings_of(after))
             elif thing.address in self._independent:
                 continue
-            elif _mentions(text, names) or _mentions(own_text, _names_of(thing)):
-                # Its type and name say what it is for.
+            elif _mentions(changed_text, component_names) or _mentions(component_text, _names_of(thing)):
+                # Prefix its settings with its type and name, which show its purpose, as in a CronJob named "backup".
                 prefix = type_of(thing.address), thing.address.name
                 yield from _differences(_settings_of(before, prefix), _settings_of(after, prefix))
 
@@ -77,6 +83,7 @@ class ChangedSettings:
 
     @cached_property
     def _versions(self) -> list[tuple[_Thing | None, _Thing | None]]:
+        """Return (base, head) for each object and resource, and for the inputs of charts and modules not rendered."""
         unrendered = ((old, new) for old, new in self._revisions.kept_inputs if not new.is_rendered)
         return [*((change.before, change.after) for change in self._revisions.changes), *unrendered]
 
@@ -111,8 +118,11 @@ def _leaves(part: Part, keys: tuple[str, ...]) -> Iterator[tuple[tuple[str, ...]
             # `{name: TIMEOUT, value: 3}` sets TIMEOUT.
             yield from _leaves(inner, (*keys, name if name and key.lower() == "value" else key))
         return
-    for name, values in settings_in(keys[-1], part).items() if keys else ():
-        yield from (((*keys, name), value) for value in values)
+    if keys:
+        embedded_settings = settings_in(keys[-1], part)
+        for name, values in embedded_settings.items():
+            for value in values:
+                yield (*keys, name), value
     if not part.is_list:
         yield keys, part
     for item in part.each():

@@ -84,6 +84,7 @@ class Revisions:
         pairing.pair(by_workload(_image_without_tag), is_renamed=True)
         pairing.pair(by_workload(lambda workload: _without_registry(_image_without_tag(workload))), is_renamed=True)
         pairing.pair(by_workload(self._service_addresses), is_renamed=True)
+        # An object that was paired with one from another cluster is really new.
         return [Change(None, change.after) if self._spans_clusters(change) else change for change in pairing.changes()]
 
     @cached_property
@@ -94,13 +95,19 @@ class Revisions:
         pairing.pair_in_order(lambda item: (item.address, item.file.name, item.target))
         pairs = _paired_only(pairing.changes())
         paired_ids = {id(item) for pair in pairs for item in pair}
-        return pairs + [pair for pair in _paired_only(self.objects) if paired_ids.isdisjoint(map(id, pair))]
+        moved_or_renamed = [
+            (old, new)
+            for old, new in _paired_only(self.objects)
+            if id(old) not in paired_ids and id(new) not in paired_ids
+        ]
+        return pairs + moved_or_renamed
 
     @cached_property
     def kept_inputs(self) -> list[tuple[Inputs, Inputs]]:
         """Return the old and new values of each release and module that both revisions have."""
         moved = {id(old): self.moved(old.address) for old in self.before.inputs}
         pairing = _Pairing(self.before.inputs, self.after.inputs)
+        # Pair those with the same address and files first, and then the rest by their address after any move.
         pairing.pair_in_order(lambda inputs: (inputs.address, inputs.origin.file.name, inputs.values.file.name))
         pairing.pair(lambda inputs: moved.get(id(inputs), inputs.address))
         return _paired_only(pairing.changes())
@@ -114,9 +121,10 @@ class Revisions:
         return frozenset(service.address for service, _ in selecting) or None
 
     def _spans_clusters(self, change: Change[Object]) -> bool:
-        """Return whether a paired change really joins objects of two different clusters or roots.
+        """Return whether a pair wrongly joins objects of two clusters or deploy roots (the files a deploy starts from).
 
-        That is so if one revision knows both clusters or roots. Otherwise only a folder or a name has changed.
+        A different cluster or root may just be a rename. They are only distinct if one revision knows both, including
+        those that it excludes from production.
         """
         if change.before is None or change.after is None:
             return False
@@ -126,17 +134,19 @@ class Revisions:
             base_clusters, head_clusters = self._clusters_by_revision
             if old.cluster in head_clusters or new.cluster in base_clusters:
                 return True
+
         roots_left = set(old.roots) - set(new.roots)
-        if _is_set_aside_only_by(roots_left, self.after, self.before):
+        if _is_excluded_only_by(roots_left, self.after, self.before):
             return True
         roots_entered = set(new.roots) - set(old.roots)
-        return _is_set_aside_only_by(roots_entered, self.before, self.after)
+        return _is_excluded_only_by(roots_entered, self.before, self.after)
 
     @cached_property
     def _newly_excluded_clusters(self) -> set[str]:
         """Return the clusters that the head revision excludes and doesn't read, but the base didn't exclude."""
         read = (item.target.cluster for item in self.after.in_all_clusters())
-        return self.after.other_clusters.difference(self.before.other_clusters, read, [""])
+        unnamed = {""}
+        return self.after.other_clusters.difference(self.before.other_clusters, read, unnamed)
 
     @cached_property
     def _clusters_by_revision(self) -> list[set[str]]:
@@ -153,13 +163,14 @@ class Revisions:
             """Return a resource's address, with moves applied if it is from the base revision."""
             return moved.get(id(resource), resource.address)
 
-        def may_be_the_same(old: Resource, new: Resource) -> bool:
+        def share_partly_read_scope(old: Resource, new: Resource) -> bool:
             """Return whether both resources are inside a scope of which one revision does not know all addresses."""
-            sides = ((self.after, current_address(old), new.address), (self.before, new.address, old.address))
-            return any(
-                hidden.holds(first) and hidden.holds(second) for side, first, second in sides for hidden in side.hidden
-            )
+            old_address_in_head = current_address(old)
+            if any(scope.holds(old_address_in_head) and scope.holds(new.address) for scope in self.after.hidden):
+                return True
+            return any(scope.holds(new.address) and scope.holds(old.address) for scope in self.before.hidden)
 
+        # Go from the strongest evidence to the weakest. Each step only sees the resources that are still unpaired.
         pairing = _Pairing(self.before.resources, self.after.resources)
         pairing.pair_in_order(current_address)
         # `count = 1` may come or go without a `moved` block, but not together with one.
@@ -167,15 +178,19 @@ class Revisions:
             lambda resource: current_address(resource).identity,
             where=lambda old, _: current_address(old).steps == old.address.steps,
         )
-        pairing.pair(lambda resource: (resource.type, resource.physical), where=may_be_the_same)
-        pairing.pair(lambda resource: resource.type, where=may_be_the_same)
+        pairing.pair(lambda resource: (resource.type, resource.physical), where=share_partly_read_scope)
+        pairing.pair(lambda resource: resource.type, where=share_partly_read_scope)
+        self._pair_by_content(pairing)
+        return pairing.changes()
+
+    def _pair_by_content(self, pairing: _Pairing[Resource]) -> None:
+        """Pair resources at different addresses by cloud name (`physical`), then by equal settings, then by image."""
         pairing.pair(lambda resource: resource.physical and (resource.type, resource.physical), is_renamed=True)
         pairing.pair(lambda resource: (resource.type, repr(plain(resource.body.part))), is_renamed=True)
         pairing.pair(
             lambda resource: (resource.address.key, resource.get("image").text()) if resource.type == "volume" else None
         )
         pairing.pair(_image_of_service, is_renamed=True)
-        return pairing.changes()
 
     @property
     def changes(self) -> list[Change[Object | Resource]]:
@@ -189,8 +204,9 @@ class Revisions:
 
     def moved(self, address: Address) -> Address:
         """Return where the deploy tool finds a base revision address, after folder moves and `moved` blocks."""
-        address = replace(address, scope=self._scopes.get((address.format, address.scope), address.scope))
-        return [*trail(address, self.after.moves)][-1]
+        new_scope = self._scopes.get((address.format, address.scope), address.scope)
+        *_, final_address = trail(replace(address, scope=new_scope), self.after.moves)
+        return final_address
 
     def is_forgotten(self, address: Address) -> bool:
         """Return whether a `removed` block takes an old resource out of the state without destroying it."""
@@ -202,13 +218,15 @@ class Revisions:
         Lowering a `count` from 3 to 2 doesn't disable anything.
         """
         address = self.moved(old)
-        for block in (block for block in self.after.conditional if block.holds(address)):
-            instance = address if block.type else Address(address.format, address.scope)
-            instance = replace(instance, modules=address.modules[: len(block.modules)])
+        for block in self.after.conditional:
+            if not block.holds(address):
+                continue
+            instance = _instance_containing(address, block)
             _, key = instance.steps[-1]
+            is_for_each = isinstance(key, str)
             # A `for_each` key identifies one instance, whereas `count` instances are interchangeable.
-            peers = instance if isinstance(key, str) else block
-            if not any(peers.holds(resource.address) for resource in self.after.resources):
+            must_be_empty = instance if is_for_each else block
+            if not any(must_be_empty.holds(resource.address) for resource in self.after.resources):
                 return True
         return False
 
@@ -224,12 +242,15 @@ class Revisions:
         adopted = []
         for move in self.after.moves:
             target = move.new
-            if target is None or not target.type or target in old_targets:
+            if target is None:  # a `removed` block
+                continue
+            moves_whole_module = not target.type
+            if moves_whole_module or target in old_targets:
                 continue
             # A `moved` block inside a module comes with each new call of that module, so it doesn't count.
             if move.old.modules and move.old.modules[:1] == target.modules[:1]:
                 continue
-            # A block that the base already had is only renamed, so any additional instances are new.
+            # If a base resource ends up at the target, the block is a rename and adopts nothing.
             if not any(map(target.holds, self._new_addresses.values())):
                 adopted.append(target)
         return adopted
@@ -241,14 +262,20 @@ class Revisions:
 
     def is_out_of_sight(self, old: Object | Resource) -> bool:
         """Return whether a missing object or resource may still be deployed by files that are no longer read."""
-        if isinstance(old, Object) and (self.reads_less or old.target.cluster in self._newly_excluded_clusters):
-            return True
-        if isinstance(old, Resource) and old.guess is Guess.STAND_IN and self._keeps_stand_in(old.address):
-            return False
-        files = (old.file.name, *old.target.roots) if isinstance(old, Object) else (old.origin.file.name,)
-        is_set_aside = _is_set_aside_only_by(files, self.after, self.before)
-        is_of_terraform = old.address.format == TERRAFORM  # `hides` already covers partly read folders
-        return self.after.hides(self.moved(old.address)) or (is_set_aside and not is_of_terraform)
+        if isinstance(old, Object):
+            if self.reads_less or old.target.cluster in self._newly_excluded_clusters:
+                return True
+            files = [old.file.name, *old.target.roots]
+        else:
+            # archlint has built-in models of some unread modules. What such a model stops creating is really gone.
+            is_from_built_in_model = old.guess is Guess.STAND_IN
+            if is_from_built_in_model and self._keeps_stand_in(old.address):
+                return False
+            files = [old.origin.file.name]
+        is_newly_excluded = _is_excluded_only_by(files, self.after, self.before)
+        is_in_partly_read_scope = self.after.hides(self.moved(old.address))
+        # For Terraform, the partly read scopes already cover excluded files.
+        return is_in_partly_read_scope or (is_newly_excluded and old.address.format != TERRAFORM)
 
     def _keeps_stand_in(self, old: Address) -> bool:
         """Return whether archlint still has its built-in model of the resource's unread module.
@@ -274,6 +301,7 @@ class Revisions:
 
     @cached_property
     def _switched_addresses(self) -> dict[Address, Address]:
+        """Return the head address by base address for blue-green switches, where the active and idle workloads swap."""
         addresses = {}
         for switch in self._traffic.switches:
             addresses[switch.old.address] = switch.new.address
@@ -282,12 +310,14 @@ class Revisions:
         return addresses
 
     def _renamed_address(self, address: Address) -> Address:
+        """Return the head address of whatever was paired with this base address. Without a pair, only apply moves."""
         # In a Kubernetes address, `key` names a part of the object, such as a pooler.
         object_address = replace(address, key=None) if address.format == KUBERNETES else address
         renamed = self._new_addresses.get(object_address)
         if renamed is None:
             return self.moved(address)
-        if object_address != address:
+        is_part_of_object = object_address != address
+        if is_part_of_object:
             return replace(renamed, key=address.key)
         return renamed
 
@@ -336,7 +366,10 @@ def _referenced_by(address: Address, production: Production) -> list[Resource]:
 def _with_successors(
     kept: list[tuple[T, T]], revisions: Revisions, things_of: Callable[[Production], Iterable[T]]
 ) -> list[tuple[T, T]]:
-    """Return the pairs with each successor added. A workload that has handed over its traffic counts as absent."""
+    """Return the (base, head) pairs in `kept`, paired anew where traffic switches to another workload.
+
+    After a switch from blue to green, (old blue, new green) replaces the pairs (blue, blue) and (green, green).
+    """
     traffic = traffic_of(revisions)
     if not traffic.retired:
         return kept
@@ -397,7 +430,7 @@ def _paired_only(changes: Sequence[Change[T]]) -> list[tuple[T, T]]:
     return [(change.before, change.after) for change in changes if change.before and change.after]
 
 
-def _is_set_aside_only_by(files: Collection[str], side: Production, other: Production) -> bool:
+def _is_excluded_only_by(files: Collection[str], side: Production, other: Production) -> bool:
     """Return whether revision `side` excludes one of the files from production, but revision `other` doesn't."""
     paths = side.aside - other.aside if files else ()
     return any(path == "." or f"{file}/".startswith(f"{path}/") for path in paths for file in files)
@@ -410,9 +443,10 @@ def _may_share_namespace(old: Object, new: Object) -> bool:
 
 def _may_be_the_same(old: Object, new: Object) -> bool:
     """Return whether two objects may share a namespace, and their names differ only where one name is unknown."""
-    names = [(first.name, other.name) for first, other in ((old, new), (new, old)) if UNKNOWN_TEXT in first.name]
-    fits = any(_matches_known_pieces(name.split(UNKNOWN_TEXT), other) for name, other in names)
-    return fits and _may_share_namespace(old, new)
+    for partly_known, other in ((old.name, new.name), (new.name, old.name)):
+        if UNKNOWN_TEXT in partly_known and _matches_known_pieces(partly_known.split(UNKNOWN_TEXT), other):
+            return _may_share_namespace(old, new)
+    return False
 
 
 def _matches_known_pieces(known: Sequence[str], name: str) -> bool:
@@ -427,6 +461,15 @@ def _image_without_tag(workload: Workload) -> str:
 
 def _without_registry(image: str) -> str:
     return image.rpartition("/")[2]
+
+
+def _instance_containing(address: Address, block: Address) -> Address:
+    """Return the instance of a block that contains the address, such as `module.db[0]` for the block `module.db`."""
+    modules = address.modules[: len(block.modules)]
+    is_module_call = not block.type
+    if is_module_call:
+        return Address(address.format, address.scope, modules=modules)
+    return replace(address, modules=modules)
 
 
 def _image_of_service(resource: Resource) -> str | None:

@@ -64,23 +64,28 @@ class RenderedChart:
         return (value for layer in self.layers for value in self._classify_keys(layer, (), read, entered))
 
     def _classify_keys(
-        self, section: Part, section_path: Path, read: set[Path], entered: set[Path]
+        self, section: Part, section_path: Path, read: set[Path], partly_read: set[Path]
     ) -> Iterator[ChartValue]:
         """Yield each key in and below a section, with how much of it the templates read."""
         for key, part in section.items():
             path = (*section_path, key)
-            if path in read or (path in entered and not part.is_mapping) or _has_anchor(part):
+            # A list or scalar is not split further, and a value with a YAML anchor may be read under another key.
+            if path in read or (path in partly_read and not part.is_mapping) or _has_anchor(part):
                 yield ChartValue(path, part.origin, "all")
-            elif path in entered:
+            elif path in partly_read:
                 yield ChartValue(path, part.origin, "some")
-                yield from self._classify_keys(part, path, read, entered)
+                yield from self._classify_keys(part, path, read, partly_read)
             # An unread key of a feature that is switched off is left out.
             elif part and not part.is_unknown and (key == "enabled" or not self.is_off(self.values.at(*section_path))):
-                leaves = list(_leaves(part, key))
-                switches = [name for name, leaf in leaves if leaf.name == "enabled"]
-                names = switches or [name for name, _ in leaves[:_MAX_LEAVES_NAMED]]
-                dotted = tuple(".".join((*section_path, name)) for name in names)
-                yield ChartValue(path, part.origin, "nothing", leaves=dotted, has_switch=bool(switches))
+                yield self._unread_value(part, section_path, key)
+
+    def _unread_value(self, part: Part, section_path: Path, key: str) -> ChartValue:
+        """Describe a key that no template reads, by the `enabled` switches below it, or else its first few values."""
+        leaves = list(_leaves(part, key))
+        switches = [name for name, leaf in leaves if leaf.name == "enabled"]
+        names = switches or [name for name, _ in leaves[:_MAX_LEAVES_NAMED]]
+        dotted = tuple(".".join((*section_path, name)) for name in names)
+        return ChartValue((*section_path, key), part.origin, "nothing", leaves=dotted, has_switch=bool(switches))
 
 
 def sections_of(read: Iterable[Path]) -> set[Path]:

@@ -56,7 +56,8 @@ class Correction(NamedTuple):
         return f"Also {self.instruction}, because {self.reason}."
 
     def precaution(self, target: PrecautionTarget, path: str) -> Precaution | None:
-        return find_precaution(target, KEY + self.key, UNSPECIFIED, self.value, path)
+        """Return the precaution for setting this deployment key to the new value from any old one, or None."""
+        return find_precaution(target, field=KEY + self.key, now=UNSPECIFIED, new=self.value, path=path)
 
 
 @cache
@@ -70,9 +71,11 @@ def constraints() -> dict[str, list[Constraint]]:
 
 
 def _parse_row(when: str, requires: str, use: str, step: str, reason: str) -> Constraint:
+    """Return the constraint in a row of setting_conflicts.tsv: if all terms in `when` hold, `requires` must too."""
     conditions = () if when == "-" else tuple(map(_parse_term, when.split()))
     required = _parse_term(requires)
     keys = [term.key for term in (*conditions, required)]
+    # A numeric comparison may have another key as its operand, as in `min_size<=max_size`.
     if required.operator not in ("=", "!=") and not required.operand.isdecimal():
         keys.append(required.operand)
     return Constraint(conditions, required, use == "finding", step, reason, tuple(keys))
@@ -126,13 +129,16 @@ class Settings(NamedTuple):
 
     def holds(self, term: Term) -> bool | None:
         """Return whether the term is true, or None if that is unknown. An unset key passes each numeric comparison."""
+        must_match = term.operator == "="
         if term.operand == UNSET:
             is_unset = self._is_unset(term.key)
-            return None if is_unset is None else is_unset == (term.operator == "=")
+            return None if is_unset is None else is_unset == must_match
         if term.operator in ("=", "!="):
             text = self._text(term.key)
-            return None if text is None else bool(re.fullmatch(term.operand, text)) == (term.operator == "=")
-        if self._is_unset(term.key) or (not term.operand.isdecimal() and self._is_unset(term.operand)):
+            return None if text is None else bool(re.fullmatch(term.operand, text)) == must_match
+
+        operand_is_key = not term.operand.isdecimal()
+        if self._is_unset(term.key) or (operand_is_key and self._is_unset(term.operand)):
             return True
         number = self._number(term.key)
         needed = self._needed_number(term)
@@ -142,26 +148,31 @@ class Settings(NamedTuple):
             return number >= needed
         if term.operator == "<=":
             return number <= needed
-        return number == needed
+        return number == needed  # `#` (has this many items) or `%` (is a multiple of)
 
     def _is_unset(self, key: str) -> bool | None:
+        """Return whether a key is absent or empty after the fix's `changes`, or None if that is unknown."""
         if key in self.changes:
             return self.changes[key] == UNSET
         part = self.part(key)
         if part.value in (None, "", []):
             return True
         is_known = part.is_mapping or part.is_list or is_certain(part)
+        # An incomplete source, such as a Terraform plan, also has computed values that the team didn't set.
         return False if self.is_complete and is_known else None
 
     def _text(self, key: str) -> str | None:
-        """Return a value in lower case, `UNSET`, or None if it is unknown."""
+        """Return the lower-case value at a key after the fix's `changes`: `UNSET` if absent, and None if unknown."""
         if key in self.changes:
             return None if self.changes[key] == UNSPECIFIED else self.changes[key].lower()
         part = self.part(key)
         if not part:
+            # An incomplete source, such as a Terraform plan, also omits keys that are set.
             return UNSET if self.is_complete else None
-        text = part.text() if is_certain(part) and not isinstance(part.value, Link) else None
-        return text and text.lower()
+        if not is_certain(part) or isinstance(part.value, Link):
+            return None
+        text = part.text()
+        return None if text is None else text.lower()
 
     def _number(self, key: str) -> int | None:
         """Return a literal number, the number at a key or the length of the list there; None if it is unknown."""
@@ -179,9 +190,13 @@ class Settings(NamedTuple):
         if term.operator != "%":
             return operand
         number = self._number(term.key)
-        return number + -number % operand if number and operand else None
+        if not number or not operand:
+            return None
+        distance_to_next_multiple = -number % operand
+        return number + distance_to_next_multiple
 
     def correction(self, constraint: Constraint) -> Correction:
+        """Return the edit that meets a constraint. Its value is `UNSPECIFIED` if no single value is known to do so."""
         term = constraint.required
         if term.operator in ("=", "!="):
             value = term.operand if term.operator == "=" else UNSPECIFIED
@@ -192,24 +207,31 @@ class Settings(NamedTuple):
         return Correction(key, value, constraint.step.format(key=f"`{key}`", value=value), constraint.reason)
 
     def companions(self, changes: Mapping[str, str]) -> Iterator[Correction]:
-        """Yield what else must change along with these keys. One companion can require another from a later row."""
+        """Yield the extra corrections that keep the constraints valid after `changes`. One may trigger a later one."""
         after = self._replace(changes=changes)
         for constraint in self.constraints:
-            if after._needs_companion(constraint):
-                correction = after.correction(constraint)
-                if correction.value != UNSPECIFIED or constraint.required.operator == "!=":
-                    yield correction
-                    after = after._replace(changes={**after.changes, constraint.required.key: correction.value})
+            if not after._needs_companion(constraint):
+                continue
+            correction = after.correction(constraint)
+            # A correction needs a concrete value, unless the constraint only forbids one (`!=`).
+            if correction.value != UNSPECIFIED or constraint.required.operator == "!=":
+                yield correction
+                after = after._replace(changes={**after.changes, constraint.required.key: correction.value})
 
     def _needs_companion(self, constraint: Constraint) -> bool:
         """Return whether the fix's changes break the constraint, so that another setting must change too."""
         required = constraint.required
-        undoes_fix = required.key in self.changes and required.operator != "%"
-        if undoes_fix or self.changes.keys().isdisjoint(constraint.keys) or not self.applies(constraint):
+        # Changing the fix's own key would undo the fix, unless that only rounds it up to a multiple (`%`).
+        if required.key in self.changes and required.operator != "%":
+            return False
+        is_affected_by_fix = not self.changes.keys().isdisjoint(constraint.keys)
+        if not is_affected_by_fix or not self.applies(constraint):
             return False
         holds = self.holds(required)
-        # A key that the team wrote is worth naming even if a variable hides its value.
-        return self.is_complete if holds is None else not holds
+        if holds is None:
+            # A variable hides the value. Name the key anyway, if the source is complete and so shows who wrote it.
+            return self.is_complete
+        return not holds
 
 
 def has_constraints(deployed: Resource | Object) -> bool:
@@ -219,10 +241,12 @@ def has_constraints(deployed: Resource | Object) -> bool:
 def settings_of(deployed: Resource | Object) -> Settings:
     """Return the settings of a resource or object that `has_constraints`."""
     if isinstance(deployed, Object):
-        return Settings(constraints()[deployed.kind], deployed.part, not deployed.part[GUESS], {})
+        is_guessed = bool(deployed.part[GUESS])
+        return Settings(constraints()[deployed.kind], deployed.part, is_complete=not is_guessed, changes={})
+    # A deploy leaves ignored attributes unchanged, so constraints on them don't apply.
     ignored = set(deployed.ignored or ())
-    managed = [row for row in constraints()[deployed.type] if ignored.isdisjoint(row.keys)]
-    scaling = deployed.scaling if isinstance(deployed, ComposeService) else None
-    body = scaling or deployed.body.part
+    applicable = [row for row in constraints()[deployed.type] if ignored.isdisjoint(row.keys)]
+    compose_scaling_settings = deployed.scaling if isinstance(deployed, ComposeService) else None
+    body = compose_scaling_settings or deployed.body.part
     is_complete = deployed.is_complete and deployed.guess is not Guess.UNREAD
-    return Settings(managed, body, is_complete, {}, deployed.address.format == CLOUDFORMATION)
+    return Settings(applicable, body, is_complete, changes={}, is_pascal_case=deployed.address.format == CLOUDFORMATION)

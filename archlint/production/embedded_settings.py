@@ -28,13 +28,18 @@ def settings_in(key: str, value: Part) -> dict[str, list[Part]]:
 
 
 def _parse_flags(words: list[Part]) -> list[tuple[str, Part]]:
-    """Return the name and value of each flag in a command. A value has the position of the word that holds it."""
+    """Return the name and value of each flag in a command. A value has the position of the word that holds it.
+
+    An empty value switches the setting off, as `--save ""` does in Redis.
+    """
     flags = []
     pending_flag = ""  # a flag whose value may be the next word
     for word in words:
         text = '""' if word.value == "" else word.text() or ""
-        for heap, assigned, flag, setting in _FLAG.findall(f"{pending_flag} {text}"):
-            flags.append((heap or assigned or flag, word.with_value(setting.strip("\"'") or OFF)))
+        # Exactly one name is set, for the forms `-Xmx2g`, `--name=value` and `--name value`.
+        for heap_name, name_before_equals, name_before_space, setting in _FLAG.findall(f"{pending_flag} {text}"):
+            name = heap_name or name_before_equals or name_before_space
+            flags.append((name, word.with_value(setting.strip("\"'") or OFF)))
         pending_flag = text if re.fullmatch(f"--{_NAME}", text) else ""
     return flags
 
@@ -50,6 +55,7 @@ def _parse_config_lines(file: Part) -> list[tuple[str, Part]]:
             span = (start, start + len(line.rstrip()))
             # Offsets in the text are only file positions if the text is the whole file.
             place = Part(file.file, None, span, span) if file.value == file.file.text else file
-            settings.append((match[1], place.with_value(match[2] or OFF)))
+            name, value = match.groups()
+            settings.append((name, place.with_value(value or OFF)))  # an empty value switches it off
         start += len(line)
     return settings

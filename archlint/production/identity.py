@@ -61,7 +61,10 @@ class Address:
         other_steps = other.steps
         if (self.format, self.scope) != (other.format, other.scope) or len(steps) > len(other_steps):
             return False
-        return all(step in (inner, (inner[0], None)) for step, inner in zip(steps, other_steps, strict=False))
+        for (name, key), (other_name, other_key) in zip(steps, other_steps, strict=False):
+            if name != other_name or key not in (None, other_key):
+                return False
+        return True
 
     def __str__(self) -> str:
         """Return the address as its deploy tool writes it."""
@@ -110,15 +113,24 @@ def without_tags(name: str, images: Iterable[str]) -> str:
     """
     for image in images:
         tag = image.rpartition("/")[2].partition(":")[2].lower()
-        full_version = tag.partition("@")[0].removeprefix("v")
-        versions = []
-        if any(map(str.isdigit, tag)):
-            versions = [full_version, *re.findall(r"\d{1,20}(?:\.\d{1,20}){1,5}", full_version)]
-        for version in versions:
-            if version_pattern := "[-._]?".join(re.findall(r"[a-z0-9]+", version)):
-                name = re.sub(rf"[-.]v?{version_pattern}(?![a-z0-9])|^v?{version_pattern}[-.]", "", name)
+        name = _without_version(name, tag)
         first, *others = name.split("-")
         name = "-".join([first, *(word for word in others if not _is_commit(word) or word not in tag)])
+    return name
+
+
+def _without_version(name: str, tag: str) -> str:
+    """Remove an image tag's version from a name, whatever its separators: `v1.4.0` removes `-1-4-0` or `-v140`."""
+    if not any(map(str.isdigit, tag)):
+        return name
+    tag_without_digest, _, _ = tag.partition("@")
+    full_version = tag_without_digest.removeprefix("v")
+    dotted_numbers = re.findall(r"\d{1,20}(?:\.\d{1,20}){1,5}", full_version)  # `1.4.0` in `1.4.0-alpine`
+    for version in (full_version, *dotted_numbers):
+        if version_pattern := "[-._]?".join(re.findall(r"[a-z0-9]+", version)):
+            after_separator = rf"[-.]v?{version_pattern}(?![a-z0-9])"
+            at_start = rf"^v?{version_pattern}[-.]"
+            name = re.sub(f"{after_separator}|{at_start}", "", name)
     return name
 
 
@@ -148,7 +160,8 @@ class Move:
             new_key = key
         elif key != old_key:
             return address
-        if self.new.type:
+        moves_single_resource = bool(self.new.type)
+        if moves_single_resource:
             return replace(self.new, key=new_key)
         # A whole module moves, so replace its prefix and keep everything inside it.
         *outer, (call, _) = self.new.modules

@@ -154,8 +154,10 @@ class Production:
         """Return, for each address in a called module, the locations of its calls (outermost first) and its block."""
         ways = {resource.address: (*resource.calls, resource.origin) for resource in self.resources if resource.calls}
         for item in self.objects:
-            if way := tuple(step.origin for step in item.part[WAY_THROUGH_CALLS].each()):
-                ways[self.lasting(item.address)] = way
+            # The Terraform importer stores the same locations inside each Kubernetes object that a module deploys.
+            locations = tuple(step.origin for step in item.part[WAY_THROUGH_CALLS].each())
+            if locations:
+                ways[self.lasting(item.address)] = locations
         return ways
 
     @property

@@ -218,15 +218,22 @@ class Items(list[Any]):
 
     def entries(self, file: SourceFile) -> list[Entry]:
         """Return the index, value, file and spans of each item. `file` is the file of the list."""
-        return [part.entry for part in Part(file, self, (0, 0), (0, 0)).each()]
+        no_span = (0, 0)
+        whole_list = Part(file, self, no_span, no_span)
+        return [item.entry for item in whole_list.each()]
 
 
 def pointed_at(value: Any, span: Span) -> Span:
     """Return the span to highlight for a list item. For a mapping, that is its name or first key."""
     if isinstance(value, Fields) and value:
-        name = value.values_at.get("name")
-        return name if name is not None and isinstance(value["name"], str) else next(iter(value.keys_at.values()))
-    return (span[0], span[0]) if isinstance(value, Fields | Items) else span
+        name_span = value.values_at.get("name")
+        if name_span is not None and isinstance(value["name"], str):
+            return name_span
+        return next(iter(value.keys_at.values()))
+    if isinstance(value, Fields | Items):  # a nested list or an empty mapping has no key to highlight
+        start, _ = span
+        return start, start
+    return span
 
 
 class Part:
@@ -252,13 +259,18 @@ class Part:
         """Return the part under a key or index. If there is none, return an absent or unknown part at this place."""
         value = self.value
         if isinstance(value, Fields) and isinstance(key, str) and key in value:
+            # A merged mapping records which file each entry came from.
             file = self.file if value.files is None else value.files.get(key, self.file)
             return Part(file, value[key], value.keys_at[key], value.values_at[key], key)
         if isinstance(value, Items) and isinstance(key, int) and -len(value) <= key < len(value):
-            if value.places is not None and (added := value.places.get(key % len(value))) is not None:
-                return Part(added.file, value[key], added._span, added._value_span, key)
+            # An item that was appended from elsewhere keeps its original position.
+            appended_by_index = value.places
+            original = None if appended_by_index is None else appended_by_index.get(key % len(value))
+            if original is not None:
+                return Part(original.file, value[key], original._span, original._value_span, key)
             span = value.values_at[key]
             return Part(self.file, value[key], pointed_at(value[key], span), span, key)
+        # An open mapping, such as a patch, shows only some of its keys.
         is_unknown = value is UNKNOWN or (isinstance(value, Fields) and value.is_open)
         return Part(self.file, UNKNOWN if is_unknown else None, self._span, self._value_span, key)
 
@@ -268,9 +280,10 @@ class Part:
 
     def made_at(self, key: str) -> Origin:
         """Return where the value under `key` is set, or the template line if a template computed it."""
-        stated = self[key].value_origin
-        is_as_stated = stated.file.text[stated.start : stated.end].strip("\"'") == self[key].text()
-        return self[key].origin if is_as_stated else self.written_key(key)
+        origin = self[key].value_origin
+        source_text = origin.file.text[origin.start : origin.end].strip("\"'")
+        is_computed = source_text != self[key].text()
+        return self.written_key(key) if is_computed else self[key].origin
 
     def with_value(self, value: Any) -> Part:
         """Return a part with a different value at the same location."""

@@ -28,7 +28,9 @@ class Value:
     def of(cls, part: Part) -> Value:
         """Return the text and origin of a part: "" if it is absent, and unknown if it is not a known scalar."""
         is_scalar = isinstance(part.value, str | int | float) or not part
-        return cls(part.text() or "" if is_scalar else UNKNOWN_TEXT, part.origin)
+        if not is_scalar:
+            return cls(UNKNOWN_TEXT, part.origin)
+        return cls(part.text() or "", part.origin)
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,7 +45,8 @@ class Environment:
 
         A Secret is assumed to hold none of the variables that tune a program.
         """
-        if name in self.variables or self.hidden != "file":
+        has_missing_env_file = self.hidden == "file"
+        if name in self.variables or not has_missing_env_file:
             return self.variables.get(name)
         return Value(UNKNOWN_TEXT, asked_at)
 
@@ -155,6 +158,7 @@ def by_shell(script: Value, shell: str = "bash") -> tuple[Value, ...]:
 def is_proxy(image: str) -> bool:
     """Return whether an image is named like an HTTP proxy, such as nginx or Envoy."""
     name = image.rpartition("/")[2].partition(":")[0]
+    # Database proxies (`proxysql`) and metrics exporters (`nginx-exporter`) have similar names.
     return any(word in name for word in _PROXIES) and not any(word in name for word in ("sql", "exporter"))
 
 

@@ -41,10 +41,12 @@ def is_safeguard(keys: Keys) -> bool:
     """Return whether some change of the value at this path weakens a safeguard."""
     from archlint.production.safeguards import weakened_safeguard
 
-    return weakened_safeguard(keys, None, None) is not None
+    any_value = None
+    return weakened_safeguard(keys, before=any_value, after=any_value) is not None
 
 
 def feed_at(origin: Origin, content: object) -> Feed:
+    """Return an input of an unknown value, with its content hashed because it may be sensitive."""
     return Feed(origin, sha256(ascii(content).encode()).hexdigest()[:16])
 
 

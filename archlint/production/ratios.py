@@ -42,7 +42,8 @@ def _number_and_unit(kind: str, text: str) -> tuple[float | None, str]:
     if kind == "schedule":
         return _hours_apart(text), ""
     if iso := _ISO_DURATION.fullmatch(text):
-        text = iso[1] or iso[2]
+        time_part, date_part = iso.groups()  # `5m` in `pt5m`, or `7d` in `p7d`
+        text = time_part or date_part
     match = _AMOUNT.fullmatch(text)
     return (float(match[1]), match[2]) if match else (None, "")
 
@@ -50,7 +51,8 @@ def _number_and_unit(kind: str, text: str) -> tuple[float | None, str]:
 def _machine_size(name: str) -> float | None:
     """Return about how many CPUs a machine type has: 8 for `m5.2xlarge`, `n2-standard-8` and `standard_d8s_v5`."""
     if named := _NAMED_MACHINE.search(name):
-        return int(named[1] or 1) * _NAMED_SIZES[named[2]]
+        multiplier, size_name = named.groups()
+        return int(multiplier or 1) * _NAMED_SIZES[size_name]
     counted = _COUNTED_MACHINE.search(name)
     return int(counted[1]) if counted else None
 

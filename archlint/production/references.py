@@ -22,25 +22,31 @@ def references_of(production: Production) -> Iterator[Reference]:
     """
     yield from production.hosts
     objects = production.objects
-    secrets = {(item.namespace, name) for item in objects for name in _secrets_made(item)}
+    generated_secrets = {(item.namespace, name) for item in objects for name in _secrets_made(item)}
     # An object with a partly unknown name could match any reference to its kind.
-    open_kinds = {item.kind for item in objects if UNKNOWN_TEXT in item.name}
+    kinds_with_unknown_names = {item.kind for item in objects if UNKNOWN_TEXT in item.name}
     users = [
         (workload.address, workload.namespace, _references_of_pod(workload.pod)) for workload in production.workloads
     ]
     users += [(item.address, item.namespace, _references_of_route(item)) for item in objects.of(*_ROUTES)]
+
     for user, namespace, targets in users:
-        for kind, part, key in targets:
-            name = part.text()
-            if name is None or not is_certain(part) or kind in open_kinds:
+        for kind, name_part, key_part in targets:
+            name = name_part.text()
+            if name is None or not is_certain(name_part) or kind in kinds_with_unknown_names:
                 continue
             item = objects.find(kind, namespace, name)
-            is_found = item is not None or (kind == "Secret" and (namespace, name) in secrets)
-            yield Reference(user, kind, name, part.origin, is_found)
-            if item is not None and key is not None and (text := key.text()) and is_certain(key):
-                sections = (item.part[section] for section in ("data", "binaryData", "stringData"))
-                has_key = any(section[text] or (section.is_mapping and text in section.value) for section in sections)
-                yield Reference(user, kind, f"{name}/{text}", key.origin, has_key)
+            is_found = item is not None or (kind == "Secret" and (namespace, name) in generated_secrets)
+            yield Reference(user, kind, name, name_part.origin, is_found)
+            if item is not None and key_part is not None and (key := key_part.text()) and is_certain(key_part):
+                has_key = _has_data_key(item, key)
+                yield Reference(user, kind, f"{name}/{key}", key_part.origin, has_key)
+
+
+def _has_data_key(item: Object, key: str) -> bool:
+    """Return whether a ConfigMap or Secret has this key, even with a null value, or may have it."""
+    sections = (item.part[section] for section in ("data", "binaryData", "stringData"))
+    return any(section[key] or (section.is_mapping and key in section.value) for section in sections)
 
 
 def broken_references(revisions: Revisions) -> Iterator[Reference]:
@@ -55,7 +61,10 @@ def broken_references(revisions: Revisions) -> Iterator[Reference]:
 
 
 def redirected_references(revisions: Revisions) -> Iterator[Reference]:
-    """Yield the new references to undefined names that replace a reference to a defined name."""
+    """Yield the new references to undefined names that replace a reference to a defined name.
+
+    For example, a Deployment used the existing Secret `db`, and now uses `db-v2`, which no file defines.
+    """
     # Hosts are left out, because a host may be anywhere.
     head_references = [use for use in references_of(revisions.after) if use.kind != "host"]
     if all(use.is_found for use in head_references):
@@ -65,16 +74,17 @@ def redirected_references(revisions: Revisions) -> Iterator[Reference]:
     for use in references_of(revisions.before):
         was_defined[revisions.new_address(use.user), use.kind, use.name] = use.is_found
     dropped = was_defined.keys() - {(use.user, use.kind, use.name) for use in head_references}
-    redirected = {(user, kind) for user, kind, name in dropped if was_defined[user, kind, name]}
+    dropped_working_reference = {(user, kind) for user, kind, name in dropped if was_defined[user, kind, name]}
     for use in head_references:
         is_added = (use.user, use.kind, use.name) not in was_defined
-        if is_added and not use.is_found and (use.user, use.kind) in redirected:
+        if is_added and not use.is_found and (use.user, use.kind) in dropped_working_reference:
             yield use
 
 
 def _secrets_made(item: Object) -> Iterator[str]:
     """Yield the name of the Secret that an operator creates for an ExternalSecret, a Certificate or the like."""
-    if "." in item.kind and ("Secret" in item.plain_kind or item.plain_kind == "Certificate"):
+    is_custom_resource = "." in item.kind
+    if is_custom_resource and ("Secret" in item.plain_kind or item.plain_kind == "Certificate"):
         names = (item.spec["secretName"], item.spec["target"]["name"], item.spec["destination"]["name"])
         yield next(filter(None, (name.text() for name in names)), item.name)
 
@@ -100,8 +110,12 @@ def _references_of_pod(pod: Part) -> Iterator[_NamedTarget]:
 def _references_of_route(item: Object) -> Iterator[_NamedTarget]:
     """Yield the Services that an Ingress or route names, and its TLS Secrets unless they are issued automatically."""
     annotations = item.part["metadata"]["annotations"]
-    if not annotations.is_unknown and not any("cert-manager" in key or "acme" in key for key, _ in annotations.items()):
-        yield from (("Secret", tls["secretName"], None) for tls in item.spec["tls"].each())  # else it is issued
+    may_be_issued = annotations.is_unknown or any(
+        "cert-manager" in key or "acme" in key for key, _ in annotations.items()
+    )
+    if not may_be_issued:
+        for tls in item.spec["tls"].each():
+            yield "Secret", tls["secretName"], None
     yield from (("Service", backend["name"], None) for backend in backends_of(item))
 
 

@@ -48,6 +48,7 @@ class Resource:
     @property
     def is_certain(self) -> bool:
         """Return whether the resource is certainly deployed."""
+        # A stand-in models part of an unread module. Its details are incomplete, but it is deployed.
         return self.guess in (None, Guess.STAND_IN)
 
     def get(self, *names: str) -> Value:
@@ -63,6 +64,7 @@ class Resource:
         fields = self.body.part.value if self.body.part.is_mapping else {}
         written = [name for name in names if name in fields]
         if not written:
+            # `get` also tries other spellings. An incomplete source, such as a plan, omits properties that are set.
             return self.is_complete and not any(self.body.get(name) for name in names)
         return all(fields[name] in (None, "", [], {}) for name in written)
 

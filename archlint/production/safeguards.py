@@ -24,7 +24,7 @@ NOT_KNOWN = "unknown"
 _EXEMPT = "-"
 _LONGEST_PATH = 200
 """Characters that count, from the end of a path or the start of a value. It bounds the time of the patterns."""
-_SWITCH = "( (enabled?|create|status|state|mode))?"
+_OPTIONAL_SWITCH_SUFFIX = "( (enabled?|create|status|state|mode))?"
 _SEVERAL = r"([2-9]|[1-9]\d{1,3})"
 _SOME = r"[1-9]\d{0,8}[%a-z]?"
 _FACTOR = re.compile(r"(time|size|count|machine|schedule)([/*])(\d+)")
@@ -49,20 +49,26 @@ class _Row:
             return False
         return after is None or self._matches_after(before or "", after)
 
-    def _matches_after(self, before: str, after: str) -> bool:
-        """Return whether the new level meets the row's `after`: a factor, "fewer", "other" or a pattern."""
+    def _matches_after(self, old_value: str, new_value: str) -> bool:
+        """Return whether a change of value meets the condition in this row's `after` column.
+
+        - `time*10` or `size/4`: the value grows or shrinks by at least that factor.
+        - `fewer`: the list gets shorter.
+        - `other`: both values match the row's `before` pattern, but differ in its first group.
+        - Anything else is a pattern for the new value.
+        """
         if factor := _FACTOR.fullmatch(self.after):
-            kind, sign, least = factor.groups()
-            growth = ratio(kind, before, after) if sign == "*" else ratio(kind, after, before)
-            return growth is not None and growth >= int(least)
+            kind, sign, min_factor = factor.groups()
+            growth = ratio(kind, old_value, new_value) if sign == "*" else ratio(kind, new_value, old_value)
+            return growth is not None and growth >= int(min_factor)
         if self.after == "fewer":
-            old_count, new_count = map(_item_count, (before, after))
+            old_count, new_count = map(_item_count, (old_value, new_value))
             return old_count is not None and new_count is not None and new_count < old_count
-        if self.after == "other":  # both levels match `before`, but its first group differs
-            old = re.fullmatch(self.before, before)
-            new = re.fullmatch(self.before, after)
+        if self.after == "other":
+            old = re.fullmatch(self.before, old_value)
+            new = re.fullmatch(self.before, new_value)
             return old is not None and new is not None and old[1] != new[1]
-        return bool(re.fullmatch(self.after, after))
+        return bool(re.fullmatch(self.after, new_value))
 
 
 def _item_count(level: str) -> int | None:
@@ -81,7 +87,10 @@ def weakened_safeguard(keys: Iterable[str], before: str | None, after: str | Non
 
 
 def cut_of(keys: Iterable[str], before: str, after: str) -> str | None:
-    """Return the name of the cut in cuts.tsv that a change of the value at `keys` makes, or None."""
+    """Return the name of the drastic reduction, such as a far shorter timeout, that a change makes, or None.
+
+    `keys` is the path of the changed value. cuts.tsv lists the reductions.
+    """
     if before == after:
         return None
     return _first_fitting(_rows_for("cuts.tsv", path_of(keys)), before, after)
@@ -100,15 +109,21 @@ def type_of(address: Address) -> str:
 
 def given_safeguard(keys: Iterable[str], level: str) -> str | None:
     """Return the name of the safeguard that the value at `keys` provides at this level, or None."""
-    return weakened_safeguard(keys, level, None)
+    # The table only lists weakening changes. A value provides a safeguard if any change away from it weakens one.
+    any_level = None
+    return weakened_safeguard(keys, before=level, after=any_level)
 
 
 def level_of(part: Part) -> str | None:
-    """Return a value as a level of the tables, such as "on", "set", "none" or "3 items"; None if absent or unknown."""
+    """Return a value in the normal form that the safeguard tables match, or None if it is absent or unknown.
+
+    A mapping is "set", a list is "3 items", anything empty is "none", and a switch is "on" or "off".
+    """
     if part.is_mapping:
         if part.value:
             return SET
-        return None if part.value.is_open else NONE
+        may_have_unseen_keys = part.value.is_open
+        return None if may_have_unseen_keys else NONE
     if part.is_list:
         if not is_whole(part):
             return None
@@ -145,10 +160,14 @@ def _rows_for(table: str, path: str) -> list[_Row]:
 def _rows(table: str) -> list[_Row]:
     """Return the rows of a knowledge table, with their patterns expanded and compiled."""
     rows = []
-    for name, keys, *levels in rows_of(table):
-        # Match whole words at the end of a path, with an optional suffix such as `_enabled`.
-        ending = f"(?<![^._])({keys}){_SWITCH}$".replace(" ", "[._]")
-        before, after = (level.replace("several", _SEVERAL).replace("some", _SOME) for level in levels)
-        before = re.sub(rf"\b{SET}\b", f"{SET}|1 items", before)  # a block of Terraform is a list of one
+    for name, keys, before_cell, after_cell in rows_of(table):
+        # Match whole words at the end of a path. A space in the table stands for either separator.
+        word_start = "(?<![^._])"
+        ending = f"{word_start}({keys}){_OPTIONAL_SWITCH_SUFFIX}$".replace(" ", "[._]")
+        # The words `several` and `some` in a cell are shorthand for ranges of numbers.
+        before = before_cell.replace("several", _SEVERAL).replace("some", _SOME)
+        after = after_cell.replace("several", _SEVERAL).replace("some", _SOME)
+        # A Terraform block that is set may be read as a list with one item.
+        before = re.sub(rf"\b{SET}\b", f"{SET}|1 items", before)
         rows.append(_Row(name, re.compile(ending), before, after))
     return rows

@@ -77,28 +77,34 @@ def store_at(address: Address) -> Store | None:
     # Types of other providers than the three large clouds are recognised by their last word.
     if address.format == TERRAFORM and not address.type.startswith(_LISTED_PROVIDERS):
         match = _STORE_TYPE_OF_OTHER_PROVIDER.fullmatch(address.type)
-        return match and Store("database" if match[1] == "db" else match[1])
+        if match is None:
+            return None
+        kind = match[1]
+        return Store("database" if kind == "db" else kind)
     return _stores().get(address.type)
 
 
 @cache
 def _stores() -> dict[str, Store]:
     """Return the known stores by resource type, from stores.tsv, replacements.tsv and replacing_values.tsv."""
-    replacing = {
-        row[0]: {
-            name: comparison
-            for comparison, names in zip(("exact", "stated", "loose"), row[1:4], strict=True)
-            for name in _words(names)
+    comparisons_by_type = {}
+    for resource_type, exact, stated, loose, *_ in rows_of("replacements.tsv"):
+        # Each column lists attributes whose change replaces the store, and is named after how they are compared.
+        comparisons_by_type[resource_type] = {
+            **dict.fromkeys(_words(exact), "exact"),
+            **dict.fromkeys(_words(stated), "stated"),
+            **dict.fromkeys(_words(loose), "loose"),
         }
-        for row in rows_of("replacements.tsv")
-    }
+
     value_rules = _value_rules()
     stores = {}
     for types, kind, safeguards, sizes, copy_of in rows_of("stores.tsv"):
         defaults = {word.partition("=")[0]: word.endswith("=true") for word in _words(safeguards)}
         for type in types.split():
             rules = tuple(value_rules.get(type, ()))
-            stores[type] = Store(kind, defaults, _words(sizes), _words(copy_of), replacing.get(type, {}), rules)
+            stores[type] = Store(
+                kind, defaults, _words(sizes), _words(copy_of), comparisons_by_type.get(type, {}), rules
+            )
     return stores
 
 

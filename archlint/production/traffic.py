@@ -75,8 +75,9 @@ class TrafficChange:
 
     @cached_property
     def switches(self) -> list[Switch]:
+        """Return each move of all traffic to another backend, as in a blue-green deployment."""
         return [
-            Switch(self.before[old], self.after[new], self.before.get(new), self.after.get(old))
+            Switch(self.before[old], self.after[new], old_standby=self.before.get(new), new_standby=self.after.get(old))
             for old, new in self._successors.items()
         ]
 
@@ -103,33 +104,49 @@ class TrafficChange:
     @cached_property
     def retired(self) -> set[Address]:
         """Return the workloads whose traffic another has taken over, in this change or an earlier one."""
-        return {*self._successors, *(backend.address for backend in self.stopped if self._serving_twins(backend))}
+        switched_now = self._successors.keys()
+        switched_earlier = (backend.address for backend in self.stopped if self._copies_serving_its_traffic(backend))
+        return {*switched_now, *switched_earlier}
 
     @cached_property
     def takeovers(self) -> list[tuple[Backend, Backend]]:
-        """Return each old backend with the new one that must keep its safeguards."""
+        """Return (old, new) for each backend whose traffic another takes over.
+
+        That happens in a switch, or when a backend stops and leaves the traffic that it shared to a single copy.
+        """
         pairs = [(switch.old, switch.new) for switch in self.switches]
         for backend in self.stopped:
+            is_paired = backend.address in self._successors
+            if is_paired:
+                continue
             old = self.before[backend.address]
-            twins = [] if backend.address in self._successors else self._serving_twins(backend)
-            if len(twins) == 1 and self._had_main_share(old, twins[0]):
-                pairs.append((old, twins[0]))
+            copies = self._copies_serving_its_traffic(backend)
+            if len(copies) == 1 and self._had_main_share(old, copies[0]):
+                pairs.append((old, copies[0]))
         return pairs
 
     @cached_property
     def awaiting_switch(self) -> dict[str, Backend]:
-        """Return the old backend that each started copy may take over from, by the copy's component."""
-        idle = (backend for backend in self.started if not self._new_traffic(backend))
-        pairs = ((backend, self.before.get(twin.address)) for backend in idle for twin in self._twins(backend))
-        return {backend.component: old for backend, old in pairs if old and old.component != backend.component}
+        """Map each component that was started but has no traffic yet (green) to the backend it may replace (blue)."""
+        predecessors = {}
+        for backend in self.started:
+            has_traffic = self._head_sources(backend)
+            if has_traffic:
+                continue
+            for active in self._active_copies(backend):
+                old = self.before.get(active.address)
+                if old and old.component != backend.component:
+                    predecessors[backend.component] = old
+        return predecessors
 
-    def _old_traffic(self, old: Backend) -> set[Address]:
+    def _base_sources(self, old: Backend) -> set[Address]:
         """Return a backend's active traffic sources in the base revision, each replaced by its successor, if any."""
         sources = (old.callers | old.pools) - self._idle_before
         return {self._successors.get(source, source) for source in sources}
 
-    def _new_traffic(self, new: Backend) -> Sources:
+    def _head_sources(self, new: Backend) -> Sources:
         """Return a backend's active traffic sources in the head revision."""
+        # Callers keep sending to a stopped backend. Its `pools` (topics, and callers with an alternative) do not.
         return (new.callers if new.is_stopped else new.callers | new.pools) - self._idle_after
 
     def _next_successors(self) -> dict[Address, Address]:
@@ -143,68 +160,87 @@ class TrafficChange:
         return dict(pair for pair in scores if _is_best(pair, scores))
 
     def _candidates(self, old: Backend, standby: Backend | None) -> Iterator[Backend]:
-        """Yield the backends that were idle and take over from `old`, which has become `standby`."""
-        if standby and self._new_traffic(standby):
+        """Yield the backends that were idle and may have taken over the traffic of `old`.
+
+        `standby` is `old` in the head revision, or None if it was deleted.
+        """
+        if standby and self._head_sources(standby):  # its remaining traffic may only come from preview routes
             yield from self._successors_despite_previews(old, standby)
             return
-        running = standby if standby and not standby.is_stopped else None
-        traffic = self._old_traffic(old)
-        lost_selectors = old.selectors - running.selectors if running else old.selectors
-        if not traffic and not lost_selectors:
-            if not running:
+
+        old_still_running = standby if standby and not standby.is_stopped else None
+        old_sources = self._base_sources(old)
+        services_left = old.selectors - old_still_running.selectors if old_still_running else old.selectors
+        may_be_worker = not old_sources and not services_left
+        if may_be_worker:
+            if not old_still_running:
                 yield from self._started_workers(old, standby)
             return
+
         for new in self.after.values():
             if new.is_stopped or new.address in self._successors.values():
                 continue
-            if running and running.component == new.component:  # these versions share the traffic
+            if old_still_running and old_still_running.component == new.component:  # these versions share the traffic
                 continue
-            # Without known callers, the Services show where the traffic goes.
-            has_traffic = traffic <= self._new_traffic(new) if traffic else not lost_selectors.isdisjoint(new.selectors)
+            if old_sources:
+                took_traffic = old_sources <= self._head_sources(new)
+            else:  # without known callers, the Services show where the traffic goes
+                took_traffic = not services_left.isdisjoint(new.selectors)
             switch = Switch(old, new, self.before.get(new.address), standby)
-            if has_traffic and self._was_idle(switch) and _is_plausible(switch):
+            if took_traffic and self._was_idle(switch) and _is_plausible(switch):
                 yield new
 
     def _started_workers(self, old: Backend, standby: Backend | None) -> Iterator[Backend]:
         """Yield the workers that the change starts, and that do the work of the stopped or deleted worker `old`."""
-        # Deleting one and adding another is a rename, not a switch.
+        # `standby` is `old` in the head revision, or None if it was deleted. A worker that is added in place of a
+        # deleted one is a rename, not a switch.
         added = [new for address, new in self.after.items() if address not in self.before] if standby else []
         switched_names = [backend.address.name for backend in (*self.stopped, *self.started, *added)]
         for new in (*self.started, *added):
             if new.is_stopped or new.address in self._successors.values():
                 continue
-            is_worker = not self._new_traffic(new)
+            is_worker = not self._head_sources(new)  # nothing is known to send it traffic
             if is_worker and _do_same_work(old, new, switched_names):
                 yield new
 
     def _successors_despite_previews(self, old: Backend, standby: Backend) -> Iterator[Backend]:
-        """Yield the started twins that take over a route of `old`, where the idle twin keeps only preview routes."""
-        moved = old.routes - standby.routes
-        if not moved or not standby.is_stopped:
+        """Yield the started copies of `old` that take over its live routes, although `old` keeps some other routes.
+
+        `standby` is `old` in the head revision. Its routes count as previews if it has no more routes, and no other
+        callers, than the copy had while it was idle.
+        """
+        moved_routes = old.routes - standby.routes
+        if not moved_routes or not standby.is_stopped:
             return
         for new in self.started:
-            idle = self.before[new.address]
-            keeps_only_previews = len(standby.routes) <= len(idle.routes) and standby.callers <= idle.callers
-            if keeps_only_previews and moved <= new.routes and _run_same_program(old, new):
+            new_in_base = self.before[new.address]
+            keeps_only_previews = (
+                len(standby.routes) <= len(new_in_base.routes) and standby.callers <= new_in_base.callers
+            )
+            if keeps_only_previews and moved_routes <= new.routes and _run_same_program(old, new):
                 yield new
 
     def _was_idle(self, switch: Switch) -> bool:
         """Return whether the switch's new backend had no traffic in the base revision."""
-        standby = switch.old_standby
-        if standby is None or standby.is_stopped:
+        new_in_base = switch.old_standby
+        if new_in_base is None or new_in_base.is_stopped:
             return True
-        if standby.component == switch.old.component or self._old_traffic(standby):
+        if new_in_base.component == switch.old.component:  # running versions of one component share its traffic
             return False
-        return bool(self._old_traffic(switch.old) or switch.new.selectors - standby.selectors)
+        if self._base_sources(new_in_base):
+            return False
+        # Having no known sources only shows that it was idle if the old backend had some, or if it joins a Service.
+        joined_services = switch.new.selectors - new_in_base.selectors
+        return bool(self._base_sources(switch.old) or joined_services)
 
-    def _serving_twins(self, stopped: Backend) -> list[Backend]:
+    def _copies_serving_its_traffic(self, stopped: Backend) -> list[Backend]:
         """Return the running copies of a stopped backend that have all its traffic, even if they had it before."""
-        if self._new_traffic(stopped):
+        if self._head_sources(stopped):
             return []
-        traffic = self._old_traffic(self.before[stopped.address]) - self._idle_after
-        return [twin for twin in self._twins(stopped) if traffic <= self._new_traffic(twin)]
+        traffic = self._base_sources(self.before[stopped.address]) - self._idle_after
+        return [twin for twin in self._active_copies(stopped) if traffic <= self._head_sources(twin)]
 
-    def _twins(self, idle: Backend) -> Iterator[Backend]:
+    def _active_copies(self, idle: Backend) -> Iterator[Backend]:
         """Yield the backends in use that are versions of the same component, or run the same program."""
         for other in self.after.values():
             if other is idle or other.is_stopped:
@@ -213,15 +249,17 @@ class TrafficChange:
                 yield other
                 continue
             is_behind_same_services = other.selectors and other.selectors >= idle.selectors
-            is_in_use = self._new_traffic(other) or is_behind_same_services
+            is_in_use = self._head_sources(other) or is_behind_same_services
             if is_in_use and _run_same_program(idle, other):
                 yield other
 
     def _had_main_share(self, old: Backend, twin: Backend) -> bool:
         """Return whether `old` shared its traffic with the twin, and was more than a canary."""
         old_twin = self.before.get(twin.address, twin)
-        had_traffic = bool(self._old_traffic(old) - self._idle_after or old.selectors & old_twin.selectors)
-        return had_traffic and (old.replicas or 0) >= (old_twin.replicas or 0)
+        active_sources = self._base_sources(old) - self._idle_after
+        shared_services = old.selectors & old_twin.selectors
+        was_canary = (old.replicas or 0) < (old_twin.replicas or 0)
+        return bool(active_sources or shared_services) and not was_canary
 
     def _gets_moved_traffic(self, stopped: Backend) -> bool:
         """Return whether a stopped backend gains callers from a backend that was running in the base revision."""
@@ -256,11 +294,13 @@ def _is_plausible(switch: Switch) -> bool:
     are_similar = any(_similarity(old, new))
     if old.image and new.image and not are_similar:
         return False
+    # A standby is the new backend before the switch, or the old one after it. One at 0 replicas suggests blue-green.
     standbys = [standby for standby in (switch.old_standby, switch.new_standby) if standby]
     if any(standby.is_stopped for standby in standbys):
         return True
     # Traffic also moves between unlike services that both keep running, such as to a maintenance page and back.
-    return are_similar if len(standbys) == 2 else _run_same_program(old, new)
+    both_keep_running = len(standbys) == 2
+    return are_similar if both_keep_running else _run_same_program(old, new)
 
 
 def _run_same_program(first: Backend, second: Backend) -> bool:
@@ -270,9 +310,9 @@ def _run_same_program(first: Backend, second: Backend) -> bool:
 
 
 def _do_same_work(old: Backend, new: Backend, switched_names: Sequence[str]) -> bool:
-    """Return whether two workers are twins.
+    """Return whether two workers are copies: same scope, similar names, and the same program and settings.
 
-    No traffic can confirm that, so they may only differ in their release and in which switched workloads they name.
+    Their variables may differ in the release, and in which of the other switched workloads (`api-blue`) they name.
     """
     if old.address.scope != new.address.scope or _words(old.component).isdisjoint(_words(new.component)):
         return False
@@ -283,7 +323,10 @@ def _do_same_work(old: Backend, new: Backend, switched_names: Sequence[str]) -> 
 
 
 def _job_settings(backend: Backend, switched_names: set[str]) -> dict[str, list[str]]:
-    """Return the names in each variable that may decide a job, except those of the other switched workloads."""
+    """Return the words in each environment variable that may select a worker's job, for comparing two workers.
+
+    Telemetry variables are ignored. So are `switched_names`, the workloads (such as `api-blue`) that switch with it.
+    """
     return {
         name: [word for word in re.findall(r"[\w-]+", value) if word not in switched_names]
         for name, value in _role_variables(backend)
@@ -292,6 +335,7 @@ def _job_settings(backend: Backend, switched_names: set[str]) -> dict[str, list[
 
 
 def _role_variables(backend: Backend) -> list[tuple[str, str]]:
+    """Return the environment variables that may select what a backend does: all but those that name a release."""
     release_words = word_set("release in a setting")
     return [(name, value) for name, value in backend.variables if release_words.isdisjoint(_words(name))]
 

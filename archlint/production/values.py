@@ -86,12 +86,15 @@ class Value:
         """
         fields = self.part.value
         if not isinstance(fields, Fields):
-            for block in self.blocks() if self.part.is_list else ():
-                if block.part.is_mapping and (value := block.get(*names)):
-                    return value
+            if self.part.is_list:
+                for block in self.blocks():
+                    if block.part.is_mapping and (value := block.get(*names)):
+                        return value
             return Value(self.part[names[0]], self.known)
         for name in names:
-            key = name if fields.get(name) is not None else pascal(name)
+            key = name
+            if fields.get(key) is None:
+                key = pascal(name)
             if fields.get(key) is None:
                 key = _cloudformation_key(fields, name)
             if fields.get(key) is not None:
@@ -191,13 +194,17 @@ class Value:
         template = None if self.part.is_mapping or self.part.is_list else self.template()
         if template is None or len(template) > MAX_EMBEDDED:
             return self
+        if "${" in template:
+            # Quote bare placeholders, as in `"port": ${port}`, to make the JSON valid.
+            template = _UNQUOTED_PLACEHOLDER.sub(r'\1"\2"', template)
+        key_span, value_span = self._spans()
         try:
-            data = json.loads(_UNQUOTED_PLACEHOLDER.sub(r'\1"\2"', template) if "${" in template else template)
+            data = json.loads(template)
         except (ValueError, RecursionError):
-            return Value(Part(self.part.file, None, *self._spans()), self.known)
+            return Value(Part(self.part.file, None, key_span, value_span), self.known)
         targets = self.part.value.targets if isinstance(self.part.value, Link) else ()
-        placed = _with_positions(data, self._spans()[1], targets)
-        return Value(Part(self.part.file, placed, *self._spans()), self.known)
+        placed = _with_positions(data, value_span, targets)
+        return Value(Part(self.part.file, placed, key_span, value_span), self.known)
 
     def _spans(self) -> tuple[tuple[int, int], tuple[int, int]]:
         """Return the character spans of the key and of the value."""
@@ -247,7 +254,9 @@ def names(text: str, id: str) -> bool:
 
 def _cloudformation_key(fields: Mapping[str, Any], name: str) -> str:
     """Return the key in `fields` for a snake-case name, such as `DBClusterIdentifier`; the name if there is none."""
-    if next(iter(fields), "")[:1].isupper():
+    first_key = next(iter(fields), "")
+    is_pascal_case = first_key[:1].isupper()
+    if is_pascal_case:
         folded = name.replace("_", "").lower()
         return next((field for field in fields if field.lower() == folded), name)
     return name

@@ -151,18 +151,21 @@ def workloads_of(objects: Objects) -> list[Workload]:
 
     Helm tests, objects that another workload owns, and Deployments that a Rollout replaces are left out.
     """
-    referenced = {
+    deployment_by_rollout = {
         rollout.name_of_all: deployment
         for rollout in objects.of(ROLLOUT)
         if (deployment := _referenced_deployment(rollout, objects))
     }
-    replaced = {deployment.name_of_all for deployment in referenced.values()}
-    workloads = [
-        _workload(item, kind, referenced.get(item.name_of_all, item).part.at(*template_path))
-        for kind, template_path in (*SERVING.items(), *WORKING.items())
-        for item in objects.of(kind)
-        if not _is_owned(item) and not _is_helm_test(item) and item.name_of_all not in replaced
-    ]
+    replaced = {deployment.name_of_all for deployment in deployment_by_rollout.values()}
+
+    workloads = []
+    for kind, template_path in (*SERVING.items(), *WORKING.items()):
+        for item in objects.of(kind):
+            if _is_owned(item) or _is_helm_test(item) or item.name_of_all in replaced:
+                continue
+            template_holder = deployment_by_rollout.get(item.name_of_all, item)
+            workloads.append(_workload(item, kind, template_holder.part.at(*template_path)))
+
     services = services_of(objects, workloads)
     for workload in workloads:
         ports = [port for service, _ in services.get(workload, ()) for port in service.spec["ports"].each()]
@@ -193,17 +196,19 @@ def _referenced_deployment(rollout: Object, objects: Objects) -> Object | None:
 def _workload(item: Object, kind: str, template: Part) -> Workload:
     """Return the workload of an object with this pod template. The caller sets its main container."""
     pod = template["spec"]
+    # An Argo Rollout with `workloadRef` has no pod template of its own, so the object itself stands in for it.
     if kind == ROLLOUT and not pod:
         template = item.part
-    return Workload(item, template, _pod_labels(item, template), tuple(_containers(pod)), pod["containers"])
+    return Workload(item, template, _pod_labels(item, template), tuple(_containers(pod)), main=pod["containers"])
 
 
 def _pod_labels(item: Object, template: Part) -> Labels:
     """Return the labels of a workload's pods, or those of its selector if the pod template is left out."""
     labels = template["metadata"]["labels"]
-    if labels.is_mapping or (template["spec"] and is_certain(labels)):
-        automatic = {"deploymentconfig": item.name} if item.kind == "DeploymentConfig" else {}
-        return {**texts_of(labels), **automatic}
+    has_pod_template = labels.is_mapping or (template["spec"] and is_certain(labels))
+    if has_pod_template:
+        added_by_openshift = {"deploymentconfig": item.name} if item.kind == "DeploymentConfig" else {}
+        return {**texts_of(labels), **added_by_openshift}
     selector = item.spec["selector"]
     return texts_of(selector["matchLabels"] if "matchLabels" in texts_of(selector) else selector)
 

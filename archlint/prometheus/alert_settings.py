@@ -15,6 +15,29 @@ from archlint.system.elements import Component
 
 def warn_of_requests_without_alerts(sources: Mapping[Component, Sequence[Requests]], matching: Matching) -> None:
     """Warn about components whose request metrics the generated alerts would miss, and suggest a setting."""
+    missed_conventions = _conventions_missed_by_alerts(sources, matching)
+    text = "the generated alerts don't use the request metrics for {}. To fix that, set: "
+    one_setting_fits_all = len(missed_conventions) == len(sources) > 1 and len(set(missed_conventions.values())) == 1
+    if one_setting_fits_all and not matching.with_own_metrics:
+        for component, convention in missed_conventions.items():
+            matching.note_of(text + toml_line(["convention"], convention), f"'{component.name}'")
+        return
+    entries_first = sorted(missed_conventions, key=lambda component: not component.entered_by)
+    for component in entries_first[:MAX_LISTED]:
+        matching.note_of(
+            text + setting_line(component.name, "convention", missed_conventions[component]), f"'{component.name}'"
+        )
+    # A placeholder name lets the remaining components share one note.
+    for component in entries_first[MAX_LISTED:]:
+        matching.note_of(
+            text + setting_line("NAME", "convention", missed_conventions[component]), f"'{component.name}'"
+        )
+
+
+def _conventions_missed_by_alerts(
+    sources: Mapping[Component, Sequence[Requests]], matching: Matching
+) -> dict[Component, str]:
+    """Return each component's metric convention if the alerts don't query it. Note metrics that no alert can read."""
     history = matching.history
     missed_conventions: dict[Component, str] = {}
     for component, candidates in sources.items():
@@ -29,18 +52,4 @@ def warn_of_requests_without_alerts(sources: Mapping[Component, Sequence[Request
             )
         elif all(best_source.convention.name != usual.convention.name for usual in matching.series(component).served()):
             missed_conventions[component] = best_source.convention.name
-    text = "the generated alerts don't use the request metrics for {}. To fix that, set: "
-    one_setting_fits_all = len(missed_conventions) == len(sources) > 1 and len(set(missed_conventions.values())) == 1
-    if one_setting_fits_all and not matching.with_own_metrics:
-        for component, convention in missed_conventions.items():
-            matching.note_of(text + toml_line(["convention"], convention), f"'{component.name}'")
-        return
-    entries_first = sorted(missed_conventions, key=lambda component: not component.entered_by)
-    for component in entries_first[:MAX_LISTED]:
-        matching.note_of(
-            text + setting_line(component.name, "convention", missed_conventions[component]), f"'{component.name}'"
-        )
-    for component in entries_first[MAX_LISTED:]:
-        matching.note_of(
-            text + setting_line("NAME", "convention", missed_conventions[component]), f"'{component.name}'"
-        )
+    return missed_conventions

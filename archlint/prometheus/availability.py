@@ -35,13 +35,7 @@ def service_availability(
     A view is the service's traffic as one of them counts it. `served` has the traffic of each component and flow.
     """
     history = matching.history
-    # Only totals are compared, so the rate of each view is not queried.
-    outside_views = [
-        Traffic((source,), own_traffic.rate) for source in _seen_from_outside(service, own_traffic, matching)
-    ]
-    views = [view for view in outside_views if not _missing_status_label(view, history)]
-    if _shows_failures(service, own_traffic, matching):
-        views = [own_traffic, *(view for view in views if not _may_be_chance(service, [view], history))]
+    views = _views_showing_failures(service, own_traffic, matching)
     if not views:
         return None
     worst = _worst(views, history)
@@ -49,7 +43,8 @@ def service_availability(
     if measurement is None or _misses_an_outage(service, own_traffic, views, failure_share([worst], history), matching):
         return None
     # An outage affects every flow, so only the failures that the service counts itself can be specific to one flow.
-    if is_misleading(availability(service, views[:1], history) or measurement, own_traffic, served, matching):
+    own_measurement = availability(service, views[:1], history) or measurement
+    if is_misleading(own_measurement, own_traffic, served, matching):
         return None
     if worst is own_traffic:
         return measurement
@@ -58,12 +53,30 @@ def service_availability(
     )
 
 
+def _views_showing_failures(service: Service, own_traffic: Traffic, matching: Matching) -> list[Traffic]:
+    """Return the service's traffic as counted by itself, its proxies and its callers, where labels identify failures.
+
+    If its own metrics qualify, they come first, and outside counts with too few failures to be reliable are dropped.
+    """
+    history = matching.history
+    # Only totals are compared, so reuse the service's rate instead of querying one for each source.
+    outside_views = [
+        Traffic((source,), own_traffic.rate) for source in _seen_from_outside(service, own_traffic, matching)
+    ]
+    views = [view for view in outside_views if not _missing_status_label(view, history)]
+    if _shows_failures(service, own_traffic, matching):
+        views = [own_traffic, *(view for view in views if not _may_be_chance(service, [view], history))]
+    return views
+
+
 def callee_availability(component: Component, callers: Sequence[Traffic], matching: Matching) -> MetricValue | None:
     """Return the availability of a component from the metrics of its callers, or None with a note."""
     if not _shows_failures(component, callers[0], matching):
         return None
     failing = failure_share(callers, matching.history)
-    if isinstance(component, Service) and _misses_an_outage(component, None, callers, failing, matching):
+    if isinstance(component, Service) and _misses_an_outage(
+        component, own_traffic=None, views=callers, failing=failing, matching=matching
+    ):
         return None
     return _certain_availability(component, callers, matching)
 
@@ -71,7 +84,7 @@ def callee_availability(component: Component, callers: Sequence[Traffic], matchi
 def _seen_from_outside(service: Service, own_traffic: Traffic, matching: Matching) -> Iterator[Requests]:
     """Yield the requests to a service as its proxies, gateways and callers count them."""
     series = matching.series(service)
-    # A configured `convention` chooses the load, but must not hide an outage.
+    # Try every metric convention, even if the user configured one, because another may reveal an outage.
     for convention in matching.mapping.conventions:
         if convention.counted_by in ("proxy", "gateway") and convention.name != own_traffic.sources[0].convention.name:
             with suppress(AmbiguousError):

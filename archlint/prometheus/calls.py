@@ -48,16 +48,21 @@ class CallMeasurer:
         for call in caller.calls:
             # Metrics can't distinguish two calls to the same target, or two calls that share a pool.
             is_only_call_to_target = sum(other.target is call.target for other in caller.calls) == 1
-            edge = self._edges.get((caller.name, call.target.name)) if is_only_call_to_target and call.target else None
+            client_metrics = (
+                self._edges.get((caller.name, call.target.name)) if is_only_call_to_target and call.target else None
+            )
             if pool := pools.get(call):
                 yield from self._pool_size(call, pool)
                 checkouts = self._hold_rate_query(pool, "count")
-                if list(pools.values()).count(pool) == 1 and (hold := self._hold_time(call, pool)):
+                is_only_call_in_pool = list(pools.values()).count(pool) == 1
+                hold = self._hold_time(call, pool) if is_only_call_in_pool else None
+                if hold:
                     yield hold
-                    yield from self._frequency(call, checkouts, None)  # count checkouts: one may run many queries
+                    # Prefer checkouts to the client's query count, because one call may run many queries.
+                    yield from self._frequency(call, counted=checkouts, failed=None)
                     continue
-            if edge:
-                yield from self._frequency(call, edge[0].rate(), edge[0].failure_rate())
+            if client_metrics:
+                yield from self._frequency(call, client_metrics[0].rate(), client_metrics[0].failure_rate())
 
     # -- share and per_request
 
@@ -82,21 +87,30 @@ class CallMeasurer:
         if calls < 1 or request_count < 1:
             return
         failure_share = history.total(failed) / calls if failed else 0
-        max_attempts = attempts_of(call)
-        mean_attempts = attempts_per_request(failure_share, max_attempts or 1)
-        if max_attempts is None and calls > request_count:  # written as `per_request`, retries would count twice
-            mean_attempts = calls / max(request_count, calls * (1 - failure_share))
-            if failure_share > MANY_FAILURES:
-                self._matching.note(
-                    f"{name_element(call)} averages {calls / request_count:.2f} attempts per request, and "
-                    f"{failure_share:.0%} fail. Some may be retries, so set its `retries` (`none` if it doesn't retry)"
-                )
+        mean_attempts = self._attempts_per_call(call, calls, request_count, failure_share)
+
         query = history.total_query(f"({counted}) / ({' + '.join(traffic.counted for traffic in requests)})")
         remark = f"divided by {mean_attempts:.2f} attempts per call" if round(mean_attempts, 2) > 1 else ""
         covered = min(requests[0].rate.covered, last_hour - first_hour + history.tile)
         yield _calls_per_request(
             call, calls / request_count / mean_attempts, calls, basis_of(query, covered, history, remark)
         )
+
+    def _attempts_per_call(self, call: Call, attempts: float, request_count: float, failure_share: float) -> float:
+        """Return the mean attempts per call, from its declared retries or else from the measured counts.
+
+        Without declared retries, failed attempts beyond one per request are assumed to be retries.
+        """
+        max_attempts = attempts_of(call)
+        mean_attempts = attempts_per_request(failure_share, max_attempts or 1)
+        if max_attempts is None and attempts > request_count:
+            mean_attempts = attempts / max(request_count, attempts * (1 - failure_share))
+            if failure_share > MANY_FAILURES:
+                self._matching.note(
+                    f"{name_element(call)} averages {attempts / request_count:.2f} attempts per request, and "
+                    f"{failure_share:.0%} fail. Some may be retries, so set its `retries` (`none` if it doesn't retry)"
+                )
+        return mean_attempts
 
     def _requests_that_make(self, call: Call) -> list[Traffic]:
         """Return the traffic of the caller, or of the flows, whose requests make this call.
@@ -106,9 +120,10 @@ class CallMeasurer:
         caller = call.caller
         if call.trigger != "request" or caller.consumes:
             return []
-        if not call.made_for:
+        is_made_by_all_requests = not call.made_for
+        if is_made_by_all_requests:
             return [self._served[caller]] if caller in self._served else []
-        if call.in_operations:
+        if call.in_operations:  # traffic isn't measured per operation
             return []
         traffics = []
         for flow in call.in_flows:
@@ -124,37 +139,44 @@ class CallMeasurer:
         """Return the connection pool of each call of a service, from the first pool metrics that have data."""
         series = self._matching.series(caller)
         for metrics in field_metric_rules().pools:
+            # Select the service by its usual labels, or else by an `application` label with its name.
             for matchers in series.as_caller(["$service", 'application="$name"']):
                 for metric in (f"{metrics.hold}_count", metrics.size):
                     selector = f"{self._matching.metric(metric)}{{{matchers}}}"
-                    if (narrowing := self._matching.narrowing(selector, series)) is not None:
-                        rows = self._history.rows(selector, [metrics.label])
-                        names = sorted(dict(row).get(metrics.label, "") for row in rows)
-                        return self._assign_pools(caller, _Pool(metrics, _join_matchers(matchers, narrowing)), names)
+                    extra_matchers = self._matching.narrowing(selector, series)
+                    if extra_matchers is None:  # the selector has no data
+                        continue
+                    rows = self._history.rows(selector, [metrics.label])
+                    pool_names = sorted(dict(row).get(metrics.label, "") for row in rows)
+                    all_pools = _Pool(metrics, _join_matchers(matchers, extra_matchers))
+                    return self._assign_pools(caller, all_pools, pool_names)
         return {}
 
     def _assign_pools(self, caller: Service, all_pools: _Pool, names: Sequence[str]) -> dict[Call, _Pool]:
         """Match the measured pools to calls by the name of the pool or of its store, and note the unmatched pools."""
         metrics = all_pools.metrics
-        calls = [call for call in caller.calls if isinstance(call.target, Datastore) and call.spec.pool != NONE]
-        pooled = [call for call in calls if call.spec.pool is not None] or calls
+        datastore_calls = [
+            call for call in caller.calls if isinstance(call.target, Datastore) and call.spec.pool != NONE
+        ]
+        likely_pooled = [call for call in datastore_calls if call.spec.pool is not None] or datastore_calls
         # A single pool belongs to the only store, whatever its name.
-        if len(names) == 1 and len({stated(call.spec, "pool.name") or call.name for call in pooled}) == 1:
-            return dict.fromkeys(pooled, all_pools)
+        if len(names) == 1 and len({stated(call.spec, "pool.name") or call.name for call in likely_pooled}) == 1:
+            return dict.fromkeys(likely_pooled, all_pools)
         pools = {}
         unmatched = dict.fromkeys(names)
-        for call in calls:
+        for call in datastore_calls:
             matching_names = [name for name in names if _is_pool_of(name, call)]
             if len(matching_names) == 1:
                 pools[call] = _Pool(metrics, _join_matchers(all_pools.matchers, one_of(metrics.label, matching_names)))
                 unmatched.pop(matching_names[0], None)
         for name in unmatched:
-            label = f"pool '{name}'" if name else "the pool"
-            setting = f"`pool: {{name: {name}}}`" if name else "`pool`"
-            self._matching.note(
-                f"{label} in '{caller.name}' doesn't match any datastore call. Add the call with {setting}"
-            )
+            self._note_unmatched_pool(caller, name)
         return pools
+
+    def _note_unmatched_pool(self, caller: Service, name: str) -> None:
+        label = f"pool '{name}'" if name else "the pool"
+        setting = f"`pool: {{name: {name}}}`" if name else "`pool`"
+        self._matching.note(f"{label} in '{caller.name}' doesn't match any datastore call. Add the call with {setting}")
 
     def _pool_size(self, call: Call, pool: _Pool) -> Iterator[MetricValue]:
         """Yield the measured `pool.size`: the newest value of the pool's size metric, if it is above 0."""
@@ -177,11 +199,12 @@ class CallMeasurer:
         count = history.total(checkouts_query)
         if count < 1 or not history.total(held_time_query):
             return None
-        hold = history.total(held_time_query) / count / PER_SECOND[unit_of(pool.metrics.hold) or "s"]
-        served = self._served.get(call.caller)
-        covered = min(
-            len(history.hourly(checkouts_query)) * history.tile, served.rate.covered if served else float("inf")
-        )
+        units_per_second = PER_SECOND[unit_of(pool.metrics.hold) or "s"]
+        hold = history.total(held_time_query) / count / units_per_second
+
+        caller_traffic = self._served.get(call.caller)
+        seconds_with_checkouts = len(history.hourly(checkouts_query)) * history.tile
+        covered = min(seconds_with_checkouts, caller_traffic.rate.covered if caller_traffic else float("inf"))
         basis = basis_of(history.total_query(f"{held_time_query} / {checkouts_query}"), covered, history)
         for pooler in call.through:
             hold, basis = self._without_wait(pooler, hold, basis)
@@ -202,11 +225,12 @@ def _calls_per_request(call: Call, ratio: float, calls: float, basis: Measuremen
 
     `calls` is the total number of calls, which determines the uncertainty.
     """
-    # Only the product of `share` and `per_request` can be measured. It goes to the field that the manifest leaves open.
+    # Only the product of `share` and `per_request` can be measured. Keep one as declared and solve for the
+    # other: `per_request` if `share` would exceed 100%, or if every request repeats the call.
     share = call.spec.share or 1
     per_request = call.spec.per_request or 1
-    is_made_by_all = per_request > 1 and share == 1 and ratio >= 1
-    if ratio > per_request * SCRAPE_TOLERANCE or is_made_by_all:
+    every_request_repeats_call = per_request > 1 and share == 1 and ratio >= 1
+    if ratio > per_request * SCRAPE_TOLERANCE or every_request_repeats_call:
         return quantity(call, "per_request", ratio / share, "amount", basis, calls)
     share = min(1, ratio / per_request)
     spread = spread_of(calls)

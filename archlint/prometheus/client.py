@@ -17,7 +17,7 @@ from itertools import islice
 from threading import Thread
 from typing import Any, TypeVar
 from urllib.error import HTTPError, URLError
-from urllib.parse import unquote, urlencode, urlsplit, urlunsplit
+from urllib.parse import SplitResult, unquote, urlencode, urlsplit, urlunsplit
 from urllib.request import HTTPRedirectHandler, HTTPSHandler, ProxyHandler, Request, build_opener
 
 from archlint.files.errors import UsageError
@@ -108,31 +108,23 @@ class Client:
     """
 
     def __init__(self, access: Access) -> None:
-        try:
-            parts = urlsplit(access.url.strip())
-            is_address = parts.scheme in ("http", "https") and bool(parts.hostname) and parts.port != 0
-        except ValueError:
-            is_address = False
-        if (
-            not is_address
-            or parts.query
-            or parts.fragment
-            or not all("!" <= character <= "~" for character in parts.geturl())
-        ):
-            raise UsageError("prometheus expects a server URL, such as https://prometheus.example.com:9090")
+        parts = _parse_server_url(access.url)
         path = parts.path.rstrip("/").removesuffix("/api/v1")
         self._base = urlunsplit((parts.scheme, parts.netloc.rpartition("@")[2], path, "", ""))
+
         password = access.password or unquote(parts.password or "")
         self._headers = _headers(access, unquote(parts.username or ""), password)
         authorization = self._headers.get("Authorization", "").partition(" ")[2]
         self._secrets = [secret for secret in (authorization, password) if secret]
+
         self._timeout = access.timeout
         self._deadline = time.monotonic() + TIMEOUTS_IN_TOTAL * access.timeout
         self._parallel_queries = PARALLEL_QUERIES
-        self._extras = _FULL_RESPONSE_PARAMETERS
-        self._takes_extras: set[str] = set()
+        self._extra_parameters = _FULL_RESPONSE_PARAMETERS
+        self._paths_accepting_extras: set[str] = set()
         self._aligns_ranges: bool | None = None
         self.asked = 0
+
         proxies = ProxyHandler({} if parts.hostname in _LOOPBACK else None)
         tls = [HTTPSHandler(context=_tls_context(access.ca_file))] if parts.scheme == "https" else []
         self._opener = build_opener(_NoRedirects, proxies, *tls)
@@ -195,12 +187,16 @@ class Client:
         try:
             if len(data["result"]) > MOST_SERIES:
                 raise self._error(f"returned more than {MOST_SERIES:,} series for one query; narrow `metrics.labels`")
-            # Classic buckets come first: those of a native histogram have other bounds, and cannot be added to them.
-            return [
-                ({str(label): str(value) for label, value in row["metric"].items()}, _points(row["values"]))
-                for row in data["result"]
-                if "values" in row
-            ] or [bucket for row in data["result"] for bucket in _classic_buckets(row.get("histograms", ()))]
+            series: list[tuple[Labels, Points]] = []
+            for row in data["result"]:
+                if "values" in row:
+                    labels = {str(label): str(value) for label, value in row["metric"].items()}
+                    series.append((labels, _points(row["values"])))
+            # Native histograms are only a fallback, because their buckets can't be added to classic ones.
+            if not series:
+                for row in data["result"]:
+                    series.extend(_classic_buckets(row.get("histograms", ())))
+            return series
         except (AttributeError, KeyError, OverflowError, TypeError, ValueError) as error:
             raise self._error("returned a response that isn't in the Prometheus API format") from error
 
@@ -216,23 +212,22 @@ class Client:
         If the server rejects the extra parameters, the request is sent again without them.
         """
         self.asked += 1
-        extras = self._extras
+        extras = self._extra_parameters
         response = self._request_with_retries(path, form | extras)
         if response.status == 200:
-            self._takes_extras.add(path)
+            self._paths_accepting_extras.add(path)
         # Google's server rejects unknown parameters. On other servers, 422 means that a query is too large.
-        elif extras and (response.status == 400 or (response.status == 422 and path not in self._takes_extras)):
+        elif extras and (
+            response.status == 400 or (response.status == 422 and path not in self._paths_accepting_extras)
+        ):
             response = self._request_with_retries(path, form)
             if response.status == 200:
-                self._extras = {}
+                self._extra_parameters = {}
         return self._parse_response(response)
 
     def _request_with_retries(self, path: str, form: dict[str, str]) -> _Response:
         """Send a request and return the last response. Retry after a 429, a gateway error or a broken connection."""
-        url = f"{self._base}/api/v1/{path}"
-        encoded = urlencode(form)
-        address, body = (url, encoded.encode()) if "query" in form else (f"{url}?{encoded}", None)
-        request = Request(address, body, self._headers)
+        request = self._build_request(path, form)
         rate_limit_pauses = iter(PAUSES)
         gateway_pauses = iter(GATEWAY_PAUSES)
         while True:
@@ -246,18 +241,16 @@ class Client:
             # Retrying a range that timed out won't help, so return and let the caller split it in half.
             if response.status in _TIMEOUT_STATUSES and "query" in form and form["start"] != form["end"]:
                 return response
-            # Prometheus itself answers 503 with JSON, for a query that takes too long.
-            is_gateway = response.status in (502, 504) or (
-                response.status == 503 and not response.body.startswith(b"{")
-            )
+
             if response.status == 429:
                 pause = next(rate_limit_pauses, None)
-            elif is_gateway:
+            elif _is_gateway_error(response):
                 pause = next(gateway_pauses, None)
             else:
                 pause = None
             if pause is None:
                 return response
+
             retry_after = response.headers.get("Retry-After", "").strip()
             seconds = int(retry_after[:9]) if retry_after.isdecimal() else pause
             if seconds > LONGEST_PAUSE:
@@ -265,6 +258,13 @@ class Client:
             if response.status == 429:
                 self._parallel_queries = 1
             time.sleep(seconds)
+
+    def _build_request(self, path: str, form: dict[str, str]) -> Request:
+        """Return a POST request for a PromQL query, and a GET request for anything else."""
+        url = f"{self._base}/api/v1/{path}"
+        encoded = urlencode(form)
+        address, body = (url, encoded.encode()) if "query" in form else (f"{url}?{encoded}", None)
+        return Request(address, body, self._headers)
 
     def _send_with_timeout(self, request: Request) -> _Response:
         """Send a request once and return the response. Raises ServerError on a timeout or a network error."""
@@ -397,6 +397,27 @@ def _tls_context(ca_file: str | None) -> ssl.SSLContext:
         return ssl.create_default_context(cafile=ca_file)
     except OSError as error:
         raise UsageError(f"--ca-file {ca_file} contains no PEM certificate") from error
+
+
+def _is_gateway_error(response: _Response) -> bool:
+    if response.status == 503:
+        # Prometheus itself answers 503 with JSON, for a query that takes too long.
+        return not response.body.startswith(b"{")
+    return response.status in (502, 504)
+
+
+def _parse_server_url(url: str) -> SplitResult:
+    """Split a server's HTTP or HTTPS URL. Raises UsageError if it is invalid, or has a query or fragment."""
+    try:
+        parts = urlsplit(url.strip())
+        is_address = parts.scheme in ("http", "https") and bool(parts.hostname) and parts.port != 0
+    except ValueError:
+        is_address = False
+    if is_address and not parts.query and not parts.fragment:
+        is_visible_ascii = all("!" <= character <= "~" for character in parts.geturl())
+        if is_visible_ascii:
+            return parts
+    raise UsageError("prometheus expects a server URL, such as https://prometheus.example.com:9090")
 
 
 def _points(values: Iterable[tuple[float, str]]) -> Points:

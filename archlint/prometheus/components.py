@@ -22,13 +22,22 @@ _MAX_JOBS = 100
 def draft_observed(draft: Draft, matching: Matching) -> None:
     """Add the services, stores, brokers, queues and calls that the metrics show to the draft."""
     graph = ObservedGraph()
-    scraped: set[tuple[str, Row]] = set()
-    for name, rows in sorted(matching.servers().items(), key=lambda server: (len(server[0]), server[0])):
-        # Another job may scrape the same instances.
-        instances = {(metric, row - {("job", name)}) for metric, row in rows}
-        if not instances <= scraped or any(not row for _, row in instances):
-            graph.add(name, _MEASURED)
-        scraped |= instances
+    _add_servers(graph, matching)
+    brokers = _add_exporters(graph, matching)
+    for convention in conventions_of_callers(matching):
+        _add_calls(graph, convention, matching)
+    _add_other_services(graph, matching)
+    graph.draft(draft)
+    for name, queues in brokers.items():
+        if broker := draft.find(name):
+            for queue in queues:
+                is_valid_name = as_name(queue) == queue
+                if is_valid_name:  # a later note lists the skipped queues
+                    broker.topic(queue, _MEASURED)
+
+
+def _add_exporters(graph: ObservedGraph, matching: Matching) -> dict[str, list[str]]:
+    """Add the component behind each exporter, and return the queue names of each broker among them."""
     brokers: dict[str, list[str]] = {}
     for program in matching.exporters():
         exporter = program.exporter
@@ -36,14 +45,19 @@ def draft_observed(draft: Draft, matching: Matching) -> None:
         name = graph.add(name, _MEASURED, exporter.section, exporter.technology)
         if exporter.queues:
             brokers[name] = queues_of(exporter, program.matchers, matching)
-    for convention in conventions_of_callers(matching):
-        _add_calls(graph, convention, matching)
-    _add_other_services(graph, matching)
-    graph.draft(draft)
-    for name, queues in brokers.items():
-        if broker := draft.find(name):
-            for queue in filter(lambda queue: as_name(queue) == queue, queues):  # a note names the others
-                broker.topic(queue, _MEASURED)
+    return brokers
+
+
+def _add_servers(graph: ObservedGraph, matching: Matching) -> None:
+    """Add each service that has request metrics. If several jobs scrape the same instances, the shortest name wins."""
+    scraped: set[tuple[str, Row]] = set()
+    for name, rows in sorted(matching.servers().items(), key=lambda server: (len(server[0]), server[0])):
+        instances = {(metric, row - {("job", name)}) for metric, row in rows}
+        are_identifiable = all(other_labels for _, other_labels in instances)
+        is_duplicate = are_identifiable and instances <= scraped
+        if not is_duplicate:
+            graph.add(name, _MEASURED)
+        scraped |= instances
 
 
 def _add_other_services(graph: ObservedGraph, matching: Matching) -> None:
@@ -51,12 +65,7 @@ def _add_other_services(graph: ObservedGraph, matching: Matching) -> None:
 
     The measurement later prints a line of configuration for each added job.
     """
-    servers = matching.servers()
-    known_names = {*servers, *(name_in(row, ["job"]) for rows in servers.values() for _, row in rows)}
-    targets = [target for exporter in field_metric_rules().exporters for target in matching.targets(exporter)]
-    programs = {matching.program_of(dict(row)) for row in matching.history.rows('up{job!=""}', matching.naming)}
-    non_exporters = programs - set(map(matching.program_of, targets))
-    remaining = [(matchers, job) for matchers, job in non_exporters if job not in known_names]
+    remaining = _unrecognised_programs(matching)
     for index, (matchers, job) in enumerate(sorted(remaining)):
         if index < _MAX_JOBS and own_metrics(f"{{{matchers}}}", matching):
             graph.add(job, _MEASURED)
@@ -64,6 +73,16 @@ def _add_other_services(graph: ObservedGraph, matching: Matching) -> None:
             matching.note_of(
                 "skipped jobs with no recognised request metrics: {}. Add any that are services by hand", f"'{job}'"
             )
+
+
+def _unrecognised_programs(matching: Matching) -> list[tuple[str, str]]:
+    """Return the matchers and name of each scraped program that is neither an exporter nor a known service."""
+    servers = matching.servers()
+    known_names = {*servers, *(name_in(row, ["job"]) for rows in servers.values() for _, row in rows)}
+    exporter_targets = [target for exporter in field_metric_rules().exporters for target in matching.targets(exporter)]
+    programs = {matching.program_of(dict(row)) for row in matching.history.rows('up{job!=""}', matching.naming)}
+    non_exporters = programs - set(map(matching.program_of, exporter_targets))
+    return [(matchers, job) for matchers, job in non_exporters if job not in known_names]
 
 
 def _add_calls(graph: ObservedGraph, convention: Convention, matching: Matching) -> None:

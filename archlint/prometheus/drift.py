@@ -36,16 +36,20 @@ def differences(system: System, measurements: Iterable[MetricValue]) -> Iterator
         path = measurement.path
         value = stated(measurement.element.spec, measurement.field)
         if value is None and measurement.field.startswith("replicas.") and stated(measurement.element.spec, "replicas"):
-            path = path[:-1]  # a fixed number, where an autoscaler has bounds
+            # The manifest has a fixed `replicas: 3`, so compare that with the autoscaler's measured bound.
+            path = path[:-1]
             replicas = stated(measurement.element.spec, "replicas")
             value = replicas if isinstance(replicas, int) else None
         bounds = _bounds(value)
         if bounds is None:
             continue
         low, high = bounds
-        if low <= measurement.high * (1 + _ROUNDING) and high >= measurement.low * (1 - _ROUNDING):
+        ranges_overlap = low <= measurement.high * (1 + _ROUNDING) and high >= measurement.low * (1 - _ROUNDING)
+        if ranges_overlap:
             continue
+
         text = shown(value_at(data, path), value)
+        # Say what was measured if it isn't the field itself, such as "waiting messages" for a length limit.
         label = measurement.level or ("" if path == measurement.path else measurement.field)
         measured = f"{measurement.value} ({label})" if label else measurement.value
         message = f"`{format_route(path, data)}` is {text} in the manifest but was measured at {measured}"
@@ -79,5 +83,12 @@ def _drift(
     place = document.spans.nearest(default_path(document, path) or path)[1]
     component = system.name if path[0] == "system" else str(path[1])
     return Drift(
-        kind, format_route(path, document.data), message, component, place, None, stated_text, measured_text, origin
+        kind,
+        format_route(path, document.data),
+        message,
+        component,
+        place,
+        stated=stated_text,
+        found=measured_text,
+        measurement=origin,
     )

@@ -39,9 +39,10 @@ def calls_to(target: Component, matching: Matching) -> Iterator[Requests]:
     """
     for convention in conventions_of_callers(matching):
         for requests, _ in _as_callee(target, convention, matching):
-            failed = with_matchers(requests.failed, negate(convention.own_fault))
-            for matchers in dict.fromkeys(map(constant_matchers, convention.caller)):
-                calls = replace(requests, failed=failed).narrowed(matchers)
+            target_failures = with_matchers(requests.failed, negate(convention.own_fault))
+            # Without the matchers that name a caller, a caller template selects all of them.
+            for any_caller in dict.fromkeys(map(constant_matchers, convention.caller)):
+                calls = replace(requests, failed=target_failures).narrowed(any_caller)
                 if matching.history.exists(calls.counted):
                     yield calls
 
@@ -54,29 +55,41 @@ def find_edges(system: System, matching: Matching) -> Edges:
     unmatched: dict[str, tuple[str, str]] = {}
     # Each component is queried once as a caller and once as a callee. A series that both have is an edge.
     for convention in conventions_of_callers(matching):
-        callees = [(target, *match) for target in targets for match in _as_callee(target, convention, matching)]
+        callees = [
+            (target, requests, callee_rows)
+            for target in targets
+            for requests, callee_rows in _as_callee(target, convention, matching)
+        ]
         for caller in system.services.values():
             series = matching.series(caller)
-            matchers, rows = _as_caller(series, convention, matching)
+            caller_matchers, caller_rows = _as_caller(series, convention, matching)
             for target, requests, callee_rows in callees:
-                if target is not caller and not rows.isdisjoint(callee_rows):
-                    _add_edge(edges, (caller.name, target.name), requests.narrowed(matchers), series, matching)
+                if target is not caller and not caller_rows.isdisjoint(callee_rows):
+                    _add_edge(edges, (caller.name, target.name), requests.narrowed(caller_matchers), series, matching)
             _note_messages(caller, convention, matching)
-            unmatched_rows = rows.difference(*(callee_rows for _, _, callee_rows in callees))
+
+            unmatched_rows = caller_rows.difference(*(callee_rows for _, _, callee_rows in callees))
             if _should_list_unmatched(convention, caller, edges):
                 for row in sorted(unmatched_rows, key=sorted):
-                    unmatched = dict(_unmatched_host(caller, row, convention, matching)) | unmatched
+                    for host, caller_and_setting in _unmatched_host(caller, row, convention, matching):
+                        unmatched.setdefault(host, caller_and_setting)
+    _note_unmatched_hosts(unmatched, matching)
+    return edges
+
+
+def _note_unmatched_hosts(unmatched: dict[str, tuple[str, str]], matching: Matching) -> None:
+    """Note the called hosts that match no component. Each comes with its caller's name and a suggested setting."""
     for host, (name, line) in sorted(unmatched.items())[:MAX_LISTED]:
         matching.note(f"'{name}' calls `{host}`, which doesn't match any component. To map it, set: {line}")
     if len(unmatched) > MAX_LISTED:
         matching.note(f"{len(unmatched) - MAX_LISTED} more call targets don't match any component")
-    return edges
 
 
 def _note_messages(sender: Service, convention: Convention, matching: Matching) -> None:
     """Note the services that get messages from the sender, if the manifest has no topic between the two."""
     if not convention.messages:
         return
+    # The convention's caller templates exclude messaging. Invert that matcher to select only messages.
     templates = (template.replace(negate(convention.messages), convention.messages) for template in convention.caller)
     _, rows = _as_caller(matching.series(sender), replace(convention, caller=tuple(templates)), matching)
     names = {name_in(row, matching.naming_labels(convention.service)) for row in rows}
@@ -91,11 +104,12 @@ def _note_messages(sender: Service, convention: Convention, matching: Matching) 
 
 def _should_list_unmatched(convention: Convention, caller: Component, edges: Edges) -> bool:
     """Return whether to list a caller's unmatched calls in this convention."""
-    # `address` names labels of today's OpenTelemetry. The calls that it has matched would be listed again under the old
-    # names.
-    conventions = (sources[0].convention for (name, _), sources in edges.items() if name == caller.name)
-    # Skip an older convention if a different one has already matched calls from this caller.
-    return "$address" in convention.service or all(other is convention for other in conventions)
+    uses_current_otel_labels = "$address" in convention.service
+    if uses_current_otel_labels:
+        return True
+    # Calls that another convention has matched may appear again under this one's older label names.
+    matched_by = (sources[0].convention for (name, _), sources in edges.items() if name == caller.name)
+    return all(other is convention for other in matched_by)
 
 
 def _add_edge(edges: Edges, ends: tuple[str, str], requests: Requests, series: Series, matching: Matching) -> None:
@@ -120,43 +134,56 @@ def _as_callee(target: Component, convention: Convention, matching: Matching) ->
     series = matching.series(target)
     for requests in series.as_callee(convention):
         rows = matching.history.rows(requests.counted, matching.naming)
-        # Find the labels that are matched by substring, as in `host=~".*api.*"`.
-        loose_labels = [
-            matcher[1] for matcher in MATCHER.finditer(requests.counted) if matcher[0].startswith(f'{matcher[1]}=~".*')
-        ]
-        if loose_labels and not series.setting("address"):  # `.*api.*` would count the calls to api.stripe.com
+        host_label = _label_matched_by_substring(requests.counted)
+        # `.*api.*` also matches api.stripe.com, so keep only the target's own hosts, unless the user set the address.
+        if host_label and not series.setting("address"):
             name = series.setting("name") or target.name
-            hosts = {dict(row).get(loose_labels[0], "") for row in rows}
+            hosts = {dict(row).get(host_label, "") for row in rows}
             target_hosts = {host for host in hosts if _is_host_of(host, name, target)}
-            rows = {row for row in rows if dict(row).get(loose_labels[0]) in target_hosts}
-            requests = requests.narrowed(one_of(loose_labels[0], target_hosts) if target_hosts != hosts else "")
+            rows = {row for row in rows if dict(row).get(host_label) in target_hosts}
+            requests = requests.narrowed(one_of(host_label, target_hosts) if target_hosts != hosts else "")
         if rows:
             yield _with_unanswered(requests, rows, matching)
             return
 
 
+def _label_matched_by_substring(selector: str) -> str | None:
+    """Return the first label with a matcher such as `host=~".*api.*"`, or None."""
+    for matcher in MATCHER.finditer(selector):
+        label = matcher["label"]
+        if matcher.group().startswith(f'{label}=~".*'):
+            return label
+    return None
+
+
 def _with_unanswered(requests: Requests, rows: set[Row], matching: Matching) -> tuple[Requests, set[Row]]:
     """Widen a selection of calls and its label rows to include the calls that reached no instance of the target."""
-    convention = requests.convention
+    address_label = requests.convention.called_as
     history = matching.history
-    instance_matcher, instance_label = next(MATCHER.finditer(requests.counted)).group(0, 1)
-    addresses = {dict(row).get(convention.called_as, "") for row in rows}.difference(_NO_SERVICE)
-    if not addresses or instance_label == convention.called_as:
+    # The first matcher selects the target by the instance that responded.
+    instance_matcher, instance_label = next(MATCHER.finditer(requests.counted)).group(0, "label")
+    addresses = {dict(row).get(address_label, "") for row in rows}.difference(_NO_SERVICE)
+    if not addresses or instance_label == address_label:
         return requests, rows
     # A call that reached no instance has the target's address, but its instance label is empty or `unknown`.
-    called = one_of(convention.called_as, addresses)
-    if not history.exists(requests.counted.replace(instance_matcher, f"{one_of(instance_label, _UNKNOWN)}, {called}")):
+    address_matcher = one_of(address_label, addresses)
+    unanswered = requests.counted.replace(instance_matcher, f"{one_of(instance_label, _UNKNOWN)}, {address_matcher}")
+    if not history.exists(unanswered):
         return requests, rows
     names = {dict(row)[instance_label] for row in rows}
-    widened = requests.replacing(instance_matcher, f"{one_of(instance_label, {*names, *_UNKNOWN})}, {called}")
+    widened = requests.replacing(instance_matcher, f"{one_of(instance_label, {*names, *_UNKNOWN})}, {address_matcher}")
     return widened, history.rows(widened.counted, matching.naming)
 
 
 def _is_host_of(host: str, name: str, target: Component) -> bool:
     """Return whether a called host name means the component that has this name."""
-    parts = normal(host).partition(":")[0].split(".")
-    if ".".join(parts) == normal(name) or (isinstance(target, External) and normal(name) in parts):
+    hostname, _, _port = normal(host).partition(":")
+    parts = hostname.split(".")
+    if hostname == normal(name):
         return True
+    if isinstance(target, External):  # `stripe` matches api.stripe.com
+        return normal(name) in parts
+    # A service named `api` matches api.shop, but not the public api.stripe.com.
     return parts[0] == normal(name) and not (isinstance(target, Service) and is_public(host))
 
 

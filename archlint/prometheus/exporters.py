@@ -73,7 +73,7 @@ def queues_of(exporter: Exporter, matchers: str, matching: Matching) -> list[str
     """Return the sorted names of the queues that an exporter shows for these matchers."""
     # A second job may scrape the queues from the same instances, at another path.
     if instances := matching.history.values_of("instance", f"{matching.metric(exporter.metric)}{{{matchers}}}"):
-        other_matchers = (matcher[0] for matcher in MATCHER.finditer(matchers) if matcher[1] != "job")
+        other_matchers = (matcher.group() for matcher in MATCHER.finditer(matchers) if matcher["label"] != "job")
         matchers = ", ".join((*other_matchers, one_of("instance", instances)))
     return sorted(
         {name for queues in exporter.queues for name in _first_label_values(with_matchers(queues, matchers), matching)}
@@ -82,7 +82,8 @@ def queues_of(exporter: Exporter, matchers: str, matching: Matching) -> list[str
 
 def _first_label_values(selector: str, matching: Matching) -> list[str]:
     """Return the values that the first label in a selector has."""
-    return matching.history.values_of(next(MATCHER.finditer(selector))[1], selector)
+    first_matcher = next(MATCHER.finditer(selector))
+    return matching.history.values_of(first_matcher["label"], selector)
 
 
 def _note_queues(broker: Broker, exporter: Exporter, matching: Matching) -> None:
@@ -108,9 +109,11 @@ def _note_groups(consume: Consume, topic: Topic, matching: Matching) -> None:
     for rule in _rules(topic.broker, {"consume"}):
         selector = first_selector(rule.query)
         # Relax the `label="$group"` matcher to list all the groups that read the topic.
-        for matcher in (candidate for candidate in MATCHER.finditer(selector) if candidate[3] == '"$group"'):
-            label = matcher[1]
-            variants = series.filled(selector.replace(matcher[0], f'{label}!=""'), topic=topic.name.partition("/")[2])
+        for matcher in (candidate for candidate in MATCHER.finditer(selector) if candidate["value"] == '"$group"'):
+            label = matcher["label"]
+            variants = series.filled(
+                selector.replace(matcher.group(), f'{label}!=""'), topic=topic.name.partition("/")[2]
+            )
             groups = {dict(row)[label] for variant in variants for row in matching.history.rows(variant, [label])}
             if groups and expected_group not in groups:
                 name = consume.owner.name
@@ -150,40 +153,62 @@ def _element_measurements(
 
     `host` is the component whose exporter has the metrics: the element itself, or its broker.
     """
-    measured_keys: list[str] = []
+    measured: list[FieldMetricRule] = []
     skip_reasons: dict[str, str] = {}
     has_series: dict[str, bool] = {}
     for rule in _rules(host, kinds):
-        # A rule is skipped if its field, or a field below it, has been measured.
-        key = f"{rule.shows}:{rule.field}."
-        if any(other.startswith(key) for other in measured_keys):
+        if any(_makes_redundant(earlier, rule) for earlier in measured):
             continue
         filled = next(_filled_rules(rule, element, host, matching), None)
         has_series[rule.field] = has_series.get(rule.field) or filled is not None
         if filled is None:
             continue
-        if filled.at_least and _counts_too_few(filled, matching.history):
-            if rule.because:
-                matching.note_of(
-                    f"the load on {{}} was measured at the consumers because {rule.because}", f"'{element.name}'"
-                )
-        elif filled.unless and matching.history.exists(filled.unless):
-            skip_reasons.setdefault(rule.field, rule.because)
-        elif rule.take == "slope" and matching.history.levels(filled.query)[1] < _SHORTEST_SLOPE:
-            skip_reasons.setdefault(rule.field, "it needs at least a day of data")
+        if _note_if_undercounted(filled, element, matching):
+            continue
+        skip_reason = _reason_to_skip(filled, matching.history)
+        if skip_reason is not None:
+            skip_reasons.setdefault(rule.field, skip_reason)
         elif measurement := _measure_by_rule(element, filled, matching.history):
-            measured_keys.append(key)
-            if _can_state(element, rule.field):
+            measured.append(rule)
+            if _may_write_field(element, rule.field):
                 yield measurement
-            else:
+            else:  # a replication lag, but the manifest declares no replicas
                 matching.note(
                     f"a replica of '{element.name}' lags by {measurement.value}. Set `nodes` to import the lag"
                 )
-    if measured_keys and element is host:
+
+    if measured and element is host:
         _note_missing([rule for rule in _rules(host, kinds) if not has_series.get(rule.field, True)], host, matching)
+    # A rule with `shows` measures the usage of a limit, not the field that sets it.
+    measured_fields = {rule.field for rule in measured if not rule.shows}
     for field, reason in skip_reasons.items():
-        if f":{field}." not in measured_keys:
+        if field not in measured_fields:
             matching.note(f"couldn't measure `{field}` for '{element.name}' because {reason}")
+
+
+def _makes_redundant(earlier: FieldMetricRule, rule: FieldMetricRule) -> bool:
+    """Return whether an earlier rule measures the same kind of value, for the same field or one nested in it."""
+    return earlier.shows == rule.shows and f"{earlier.field}.".startswith(f"{rule.field}.")
+
+
+def _note_if_undercounted(rule: FieldMetricRule, element: Element, matching: Matching) -> bool:
+    """Return whether a rule's query counts less than its lower bound `at_least`. If so, note any known reason."""
+    if not rule.at_least or not _counts_too_few(rule, matching.history):
+        return False
+    if rule.because:
+        matching.note_of(f"the load on {{}} was measured at the consumers because {rule.because}", f"'{element.name}'")
+    return True
+
+
+def _reason_to_skip(rule: FieldMetricRule, history: History) -> str | None:
+    """Return why a rule can't be used: its `unless` series exists, or there is too little data for a slope."""
+    if rule.unless and history.exists(rule.unless):
+        return rule.because
+    if rule.take == "slope":
+        _, seconds_with_data = history.levels(rule.query)
+        if seconds_with_data < _SHORTEST_SLOPE:
+            return "it needs at least a day of data"
+    return None
 
 
 def _counts_too_few(rule: FieldMetricRule, history: History) -> bool:
@@ -194,14 +219,16 @@ def _counts_too_few(rule: FieldMetricRule, history: History) -> bool:
 
 def _note_missing(rules: Sequence[FieldMetricRule], component: Component, matching: Matching) -> None:
     """Note the fields whose metric has no series. An exporter may show it only with an option or in another release."""
-    for field in dict.fromkeys(rule.field for rule in rules if rule.runs and _can_state(component, rule.field)):
-        metric = matching.metric(metric_of(next(rule.query for rule in rules if rule.field == field)))
+    exporter_rules = [rule for rule in rules if rule.runs]  # `runs` lists the technologies that a rule is for
+    for field in dict.fromkeys(rule.field for rule in exporter_rules if _may_write_field(component, rule.field)):
+        first_query = next(rule.query for rule in rules if rule.field == field)
+        metric = matching.metric(metric_of(first_query))
         matching.note_of(
             f"couldn't measure {{}} for '{component.name}' because `{metric}` has no matching series", f"`{field}`"
         )
 
 
-def _can_state(element: Element, field: str) -> bool:
+def _may_write_field(element: Element, field: str) -> bool:
     """Return whether the field may be written: a `replication.` field only if the element declares replicas."""
     if not field.startswith("replication."):
         return True
@@ -213,7 +240,11 @@ def _can_state(element: Element, field: str) -> bool:
 def _filled_rules(
     rule: FieldMetricRule, element: Element, host: Component, matching: Matching
 ) -> Iterator[FieldMetricRule]:
-    """Yield the rule with this element's names filled into its queries, once for each variant that has data."""
+    """Yield the rule with this element's names filled into its queries, once for each variant that has data.
+
+    Besides its main query, a rule may have a denominator (`per`), a lower bound (`at_least`) and a series that disables
+    it (`unless`).
+    """
     series = matching.series(host)
     topic = None
     group = ""
@@ -229,10 +260,10 @@ def _filled_rules(
         for template in (rule.query, rule.per, rule.at_least, rule.unless)
     ]
     for query, per, at_least, unless in zip(*queries, strict=True):
-        narrowing = matching.narrowing(query, series)
-        if narrowing is None:
+        deduplicating_matchers = matching.narrowing(query, series)
+        if deduplicating_matchers is None:
             continue
-        matchers = ", ".join(filter(None, (narrowing, _database_matcher(query, host, matching))))
+        matchers = ", ".join(filter(None, (deduplicating_matchers, _database_matcher(query, host, matching))))
         yield replace(
             rule,
             query=with_matchers(query, matchers),
@@ -251,22 +282,27 @@ def _database_matcher(query: str, store: Component, matching: Matching) -> str:
     matchers = list(MATCHER.finditer(first_selector(query)))
     if exporter is None or not exporter.databases or logical_stores(store):
         return ""
-    label = next(MATCHER.finditer(exporter.databases))[1]
-    if all(matcher[1] != label for matcher in matchers):
+    database_label = next(MATCHER.finditer(exporter.databases))["label"]
+    if all(matcher["label"] != database_label for matcher in matchers):
         return ""
-    databases = databases_of(exporter, ", ".join(matcher[0] for matcher in matchers), matching)
+    databases = databases_of(exporter, ", ".join(matcher.group() for matcher in matchers), matching)
     if len(databases) < 2:
         return ""
     if database := database_of(store, databases):
         matching.note_of(
             "size and load cover only one of the server's databases: {}", f"`{database}` for '{store.name}'"
         )
-        return one_of(label, [database])
+        return one_of(database_label, [database])
+    _note_summed_databases(store, database_label, databases, matching)
+    return ""
+
+
+def _note_summed_databases(store: Component, label: str, databases: Sequence[str], matching: Matching) -> None:
+    """Note that a store's values add up several databases, and suggest a matcher on `label` that picks one."""
     labels = ", ".join(filter(None, (matching.series(store).setting("labels"), one_of(label, ["", "DATABASE"]))))
     names = ", ".join(databases[:MAX_LISTED])
     line = setting_line(store.name, "labels", labels)
     matching.note(f"size and load for '{store.name}' are summed over the databases {names}. To pick one, set: {line}")
-    return ""
 
 
 def databases_of(exporter: Exporter, matchers: str, matching: Matching) -> list[str]:
@@ -331,7 +367,9 @@ def _backlog_wait_measurement(element: Element, rule: FieldMetricRule, history: 
         return None
     wait, step = max((longest_wait(backlog), backlog.step) for backlog in backlogs)
     has_waited = any(count > 0 for backlog in backlogs for count in backlog.waiting.values())
-    if not wait and (has_waited or not drain_rate.peak):  # exporters give 0 for what a server does not count
+    # A wait of 0 is only credible if messages flowed and none was seen waiting. Exporters also report 0 for what a
+    # server doesn't count.
+    if not wait and (has_waited or not drain_rate.peak):
         return None
     basis = basis_of(f"{rule.query} against {drain_rate.query}", covered, history, f"sampled every {step}s")
     low = wait / (1 + TOLERANCE) - step
@@ -344,41 +382,62 @@ def longest_wait(backlog: Backlog) -> float:
 
     A wait ends at the latest when the backlog is empty or the data ends.
     """
+    # A single message doesn't count, because Kafka's transaction marker is never consumed.
+    times = sorted(timestamp for timestamp, count in backlog.waiting.items() if count > 1)
+    consecutive_runs: list[list[int]] = []
+    for timestamp in times:
+        if consecutive_runs and timestamp == consecutive_runs[-1][-1] + backlog.step:
+            consecutive_runs[-1].append(timestamp)
+        else:
+            consecutive_runs.append([timestamp])
+
+    # Count the messages that leave, because backlog / rate is infinite while a consumer stalls, and hours for two
+    # messages in a quiet night.
+    longest = 0.0
+    for run in consecutive_runs:
+        longest = max(longest, _longest_drain_time(backlog, run))
+        if backlog.is_fine:  # sampled scrape by scrape, so short stalls are visible
+            for stalled_steps in _standstills(backlog, run):
+                longest = max(longest, stalled_steps * backlog.step)
+    return longest
+
+
+def _longest_drain_time(backlog: Backlog, backlog_times: list[int]) -> float:
+    """Return the most seconds that it took to consume the messages waiting at one of these consecutive samples."""
     waiting = backlog.waiting
     step = backlog.step
-    # One message is no backlog: the marker of a transaction in Kafka is never consumed.
-    times = sorted(timestamp for timestamp, count in waiting.items() if count > 1)
-    # Backlog divided by rate would be endless while a consumer stands still, and hours for two messages in a quiet
-    # night. So count the messages that leave.
     longest = 0.0
-    # Split the samples into consecutive runs: within one, `timestamp - index * step` is constant.
-    for _, run in groupby(enumerate(times), lambda pair: pair[1] - pair[0] * step):
-        backlog_times = [timestamp for _, timestamp in run]
-        # The last ones leave before the next sample. Only a fine step is short enough to count for them.
-        later = [*backlog_times[1:], backlog_times[-1] + step] if backlog.is_fine else backlog_times[1:]
-        consumed = [0.0, *accumulate(backlog.rates.get(timestamp, 0) * step for timestamp in later)]
-        for start, timestamp in enumerate(backlog_times):
-            target = consumed[start] + waiting[timestamp]
-            end = bisect_left(consumed, target)
-            steps: float = len(consumed) - 1
-            if end < len(consumed):  # interpolate within the step in which the last message leaves
-                steps = end - (consumed[end] - target) / (consumed[end] - consumed[end - 1])
-            longest = max(longest, (steps - start) * step)
-        if backlog.is_fine:
-            longest = max([longest, *(steps * step for steps in _standstills(backlog, backlog_times))])
+    # The last messages leave in the step after the last sample. A coarse step would overstate their wait.
+    later = [*backlog_times[1:], backlog_times[-1] + step] if backlog.is_fine else backlog_times[1:]
+    total_consumed = [0.0, *accumulate(backlog.rates.get(timestamp, 0) * step for timestamp in later)]
+    for start, timestamp in enumerate(backlog_times):
+        target = total_consumed[start] + waiting[timestamp]
+        end = bisect_left(total_consumed, target)
+        drained_at: float = len(total_consumed) - 1
+        if end < len(total_consumed):  # interpolate within the step in which the last message leaves
+            drained_at = end - (total_consumed[end] - target) / (total_consumed[end] - total_consumed[end - 1])
+        longest = max(longest, (drained_at - start) * step)
     return longest
 
 
 def _standstills(backlog: Backlog, backlog_times: Sequence[int]) -> Iterator[float]:
     """Yield, for each stretch in which no message leaves, how many steps the oldest message waits."""
-    for is_leaving, run in groupby(pairwise(backlog_times), lambda step: bool(backlog.rates.get(step[1]))):
-        if not is_leaving:
-            steps = list(run)
-            first_count, second_count = (backlog.waiting[timestamp] for timestamp in steps[0])
-            # The message arrived before the first sample that shows it.
-            steps_before = min(1, first_count / (second_count - first_count)) if second_count > first_count else 0.5
-            # Assume that it leaves halfway through the following step.
-            yield steps_before + len(steps) + 0.5
+
+    def is_draining(step: tuple[int, int]) -> bool:
+        _, end = step
+        return bool(backlog.rates.get(end))
+
+    for drains, run in groupby(pairwise(backlog_times), is_draining):
+        if drains:
+            continue
+        steps = list(run)
+        first_time, second_time = steps[0]
+        first_count = backlog.waiting[first_time]
+        arrivals_per_step = backlog.waiting[second_time] - first_count
+        # The oldest message arrived before the first sample. Extrapolate back, or else assume half a step.
+        steps_before = min(1, first_count / arrivals_per_step) if arrivals_per_step > 0 else 0.5
+        # Assume that it leaves halfway through the following step.
+        yield steps_before + len(steps) + 0.5
 
 
 def _gauge_measurement(
@@ -387,28 +446,12 @@ def _gauge_measurement(
     """Measure a gauge's last value, slope, median, p99 or maximum. Return None if it is not above 0."""
     if not points:
         return None
-    ordered = sorted(points.values())
-    first = min(points)
-    last = max(points)
-    # A sample lasts for five minutes after its series has ended.
-    last = min(timestamp for timestamp in points if timestamp >= last - _LOOKBACK and points[timestamp] == points[last])
-
-    def quantile(share: float) -> float:
-        """Return the value that this share of the samples lies below."""
-        return ordered[min(len(ordered) - 1, int(share * len(ordered)))]
-
-    value, low, high = {
-        "last": (points[last], None, None),
-        "slope": ((points[last] - points[first]) / max(1, last - first), None, None),
-        "median": (quantile(0.5), quantile(0.05), quantile(0.95)),
-        "p99": (quantile(0.99), quantile(0.98) / 2, ordered[-1] * 2),  # a sample in five minutes shows little of it
-        "highest": (ordered[-1], ordered[-1] / (1 + TOLERANCE) - 1, ordered[-1] * (1 + TOLERANCE) + 1),
-    }[rule.take]
+    value, low, high = _gauge_statistic(points, rule.take)
     # Exporters also give 0 for something that does not exist.
     if value <= 0:
         return None
-    # The gauge shows how much of a limit is used, so any declared limit above it is consistent.
-    if rule.shows:
+    is_usage_of_limit = bool(rule.shows)
+    if is_usage_of_limit:  # any declared limit above the usage is consistent with it
         low = value
         high = math.inf
     if low is None or high is None:
@@ -417,3 +460,24 @@ def _gauge_measurement(
         low = value
         high = value
     return MetricValue(element, rule.field, manifest_value(value, rule.unit), low, high, basis, rule.shows)
+
+
+def _gauge_statistic(points: Points, statistic: str) -> tuple[float, float | None, float | None]:
+    """Return a statistic of a gauge's samples, and the low and high end of its plausible range, if it has one."""
+    ordered = sorted(points.values())
+    first = min(points)
+    last = max(points)
+    # Prometheus repeats a series' last value for five minutes, so go back to where that value first appears.
+    last = min(timestamp for timestamp in points if timestamp >= last - _LOOKBACK and points[timestamp] == points[last])
+
+    def quantile(share: float) -> float:
+        """Return the value that this share of the samples lies below."""
+        return ordered[min(len(ordered) - 1, int(share * len(ordered)))]
+
+    return {
+        "last": (points[last], None, None),
+        "slope": ((points[last] - points[first]) / max(1, last - first), None, None),
+        "median": (quantile(0.5), quantile(0.05), quantile(0.95)),
+        "p99": (quantile(0.99), quantile(0.98) / 2, ordered[-1] * 2),  # wide, because samples are sparse
+        "highest": (ordered[-1], ordered[-1] / (1 + TOLERANCE) - 1, ordered[-1] * (1 + TOLERANCE) + 1),
+    }[statistic]

@@ -87,8 +87,11 @@ class EarlierMeasurement:
 def earlier_measurement(origin: str) -> EarlierMeasurement | None:
     """Return the value and the seconds of data in an origin text, or None if archlint did not write that text."""
     match = _ORIGIN.match(origin)
-    # The groups are the value, the window's length and unit, and the percentage of it that had data.
-    return match and EarlierMeasurement(match[1], int(match[2]) * _UNITS[match[3]] * float(match[4] or 100) / 100)
+    if match is None:
+        return None
+    value, window_length, window_unit, percent_with_data = match.groups()
+    window_seconds = int(window_length) * _UNITS[window_unit]
+    return EarlierMeasurement(value, window_seconds * float(percent_with_data or 100) / 100)
 
 
 def quantity(
@@ -103,11 +106,15 @@ def proportion(element: Element, field: str, part: float, whole: float, basis: M
     """Return the measured share `part / whole`. If it is 100%, the value is written as a range."""
     share = min(1.0, max(0.0, part / whole))
     # The uncertainty comes from the rarer outcome: 99.9% is far from 99%.
-    rare = min(share, 1 - share) * whole
-    spread = (max(TOLERANCE * rare, DEVIATIONS * math.sqrt(rare)) + DEVIATIONS) / whole
+    rare_count = min(share, 1 - share) * whole
+    weekly_variation = TOLERANCE * rare_count
+    sampling_error = DEVIATIONS * math.sqrt(rare_count)
+    # A few extra events leave some uncertainty even if the rarer outcome never occurred.
+    spread = (max(weekly_variation, sampling_error) + DEVIATIONS) / whole
     value = manifest_value(share, "fraction")
     if share == 1:
-        value = f"{format_quantity(max(0, 1 - max(spread, 1e-8)), 'fraction').removesuffix('%')}..100%"
+        lowest = format_quantity(max(0, 1 - max(spread, 1e-8)), "fraction")
+        value = f"{lowest.removesuffix('%')}..100%"
     return MetricValue(element, field, value, share - spread, share + spread, basis)
 
 

@@ -101,7 +101,7 @@ class History:
         """By selector, the times in which a counter jumps without events. No peak and no total includes them."""
         self._totals: dict[tuple[str, tuple[TimeSpan, ...]], dict[Row, Points]] = {}
         self._minutes: dict[str, set[int]] = {}
-        self._newest: dict[str, TimeSpan | None] = {}
+        self._newest_day_by_selector: dict[str, TimeSpan | None] = {}
         self._rates: dict[str, Rate | None] = {}
         self._levels: dict[str, tuple[Points, float]] = {}
         self._values: dict[tuple[str, str, TimeSpan], list[str]] = {}
@@ -151,20 +151,25 @@ class History:
         """Yield the days on which the index has a series for the selector, newest first."""
         # Servers limit the time range of one request, so each day is queried alone.
         days = self._days_with_metric(selector)
-        yield from (day for day in days[:1] if self.names_of(selector, day))
-        yield from (day for day in self._possible_days(selector, days[1:]) if self.names_of(selector, day))
+        newest = days[:1]
+        earlier = days[1:]
+        yield from (day for day in newest if self.names_of(selector, day))
+        # Most callers stop at the first match, so only prefilter the older days when they are needed.
+        yield from (day for day in self._possible_days(selector, earlier) if self.names_of(selector, day))
 
     def _possible_days(self, selector: str, days: Sequence[TimeSpan]) -> Sequence[TimeSpan]:
         """Return the days that remain after dropping those on which no label value fits the selector."""
-        if self.spelling.selectors(selector) != [selector]:
+        is_stored_under_other_name = self.spelling.selectors(selector) != [selector]
+        if is_stored_under_other_name:
             return days
         metric = metric_of(selector)
         # Most selectors match nothing. The values of a label show that for all of them, with one request a day.
         for matcher in MATCHER.finditer(selector):
             # Only a matcher that requires its label to be present can rule out a day.
             if accepts(matcher, "") is False:
-                values = self.client.each(partial(self._label_values, matcher[1], metric), days)
+                values = self.client.each(partial(self._label_values, matcher["label"], metric), days)
                 pairs = zip(days, values, strict=True)
+                # `accepts` returns None if it can't tell, which keeps the day.
                 days = [
                     day
                     for day, day_values in pairs
@@ -196,21 +201,25 @@ class History:
 
     def newest_day(self, selector: str) -> TimeSpan | None:
         """Return the last day on which the selector has a sample, or None."""
-        if selector not in self._newest:
-            self.rows(selector, ())
-        return self._newest[selector]
+        if selector not in self._newest_day_by_selector:
+            self.rows(selector, labels=())  # this caches the day
+        return self._newest_day_by_selector[selector]
 
     def rows(self, selector: str, labels: Iterable[str]) -> set[Row]:
-        """Return the combinations of values that these labels have in a selector's series, on its newest day."""
-        if selector in self._newest:
-            days: Iterable[TimeSpan] = list(filter(None, [self._newest[selector]]))
+        """Return the combinations of values that these labels have in a selector's series, on its newest day.
+
+        That day is cached for the selector, as None if no day has data.
+        """
+        if selector in self._newest_day_by_selector:
+            cached_day = self._newest_day_by_selector[selector]
+            days: Iterable[TimeSpan] = [cached_day] if cached_day else []
         else:
             days = self._days_with(selector)
         query = f"count by ({', '.join(dict.fromkeys(labels))}) (count_over_time({selector}[{self.tile}s]))"
-        self._newest[selector] = None
+        self._newest_day_by_selector[selector] = None
         for day in days:
             if rows := {frozenset(row.items()) for row, points in self._series(query, day, self.tile) if points}:
-                self._newest[selector] = day
+                self._newest_day_by_selector[selector] = day
                 return rows
         return set()
 
@@ -228,23 +237,23 @@ class History:
         day = self.newest_day(first_selector(query))
         if day is None:
             return None
-        interval = self._scrape_interval(first_selector(query), day)
-        seconds = _range_for(interval)
-        ranged = rate_over(query, seconds)
-        points, step = self._sample(ranged, _RATE_STEP, self._days_with_metric(query))
+        scrape_interval = self._scrape_interval(first_selector(query), day)
+        range_seconds = _range_for(scrape_interval)
+        rate_query = rate_over(query, range_seconds)
+        points, step = self._sample(rate_query, _RATE_STEP, self._days_with_metric(query))
         if not points:
             return None
-        covered = self._covered_seconds(points, step, seconds - 2 * interval)
+
+        covered = self._covered_seconds(points, step, lingering=range_seconds - 2 * scrape_interval)
         span = TimeSpan(min(points) - step, max(points))
-        points = self._without_jumps(query, points, step, interval)
+
+        points = self._without_jumps(query, points, step, scrape_interval)
         if not points:
             return None
         # A range that begins before the window would count requests from outside of it.
-        inside = [timestamp for timestamp in points if timestamp - seconds + interval >= self.window.start] or list(
-            points
-        )
-        peak_at = max(inside, key=points.__getitem__)
-        return Rate(ranged, span, covered, interval, points[peak_at], peak_at)
+        inside = [timestamp for timestamp in points if timestamp - range_seconds + scrape_interval >= self.window.start]
+        peak_at = max(inside or points, key=points.__getitem__)
+        return Rate(rate_query, span, covered, scrape_interval, points[peak_at], peak_at)
 
     def _without_jumps(self, query: str, points: Points, step: int, interval: int) -> Points:
         """Return a rate's points without false peaks from counter jumps, and with finer samples around the real peak.
@@ -257,21 +266,25 @@ class History:
         while points:
             refined = points
             if step > _FINE_STEP:
-                highest_at = max(points, key=points.__getitem__)
-                around = TimeSpan(highest_at - seconds, min(highest_at + seconds, self.window.end))
-                fine_points = self._points(rate_over(query, seconds), [around], _FINE_STEP)
-                refined = points | _outside(fine_points, self._jumps_of(query))
+                refined = points | self._fine_points_around_peak(query, points, seconds)
             spike = highest_spike(refined, seconds)
             if spike is None:
                 return refined
             is_jump = spike.is_huge_step(refined, seconds - interval) or self._is_false_restart(query, spike, seconds)
             if not is_jump:
                 return refined
-            # In the scrape after a fall, the counter catches up.
+            # Include the following scrape, in which a counter that dipped returns to its real value.
             jump = TimeSpan(spike.first - seconds, spike.last + interval + _FINE_STEP)
             self.jumps.setdefault(first_selector(query), []).append(jump)
             points = _outside(points, [jump])
         return points
+
+    def _fine_points_around_peak(self, query: str, points: Points, seconds: int) -> Points:
+        """Sample a rate over `seconds` again in fine steps around its highest point, leaving out known jumps."""
+        highest_at = max(points, key=points.__getitem__)
+        around = TimeSpan(highest_at - seconds, min(highest_at + seconds, self.window.end))
+        fine_points = self._points(rate_over(query, seconds), [around], _FINE_STEP)
+        return _outside(fine_points, self._jumps_of(query))
 
     def _is_false_restart(self, query: str, spike: Spike, seconds: int) -> bool:
         """Return whether a spike comes from a brief dip in the counter, which Prometheus mistakes for a reset.
@@ -306,14 +319,14 @@ class History:
         """Return the points of a gauge over the window, and the seconds that have data."""
         if query not in self._levels:
             points, step = self._sample(query, _LEVEL_STEP, self._days_with_metric(query))
-            self._levels[query] = points, self._covered_seconds(points, step, 0)
+            self._levels[query] = points, self._covered_seconds(points, step, lingering=0)
         return self._levels[query]
 
     def newest_levels(self, query: str) -> tuple[Points, float, TimeSpan]:
         """Return the points of a gauge on its newest day, the seconds that have data, and that day."""
         day = self.newest_day(first_selector(query))
         points, step = self._sample(query, MINUTE, [day] if day else [])
-        return points, self._covered_seconds(points, step, 0), day or self.window
+        return points, self._covered_seconds(points, step, lingering=0), day or self.window
 
     def backlogs(self, waiting: str, leaving: Rate) -> tuple[list[Backlog], float]:
         """Return the backlogs of the queues that the query `waiting` selects, and the seconds that have data.
@@ -326,26 +339,29 @@ class History:
             waiting, leaving, step, max(step, leaving.range), self._days_with_metric(waiting)
         )
         covered = self._covered_seconds(
-            {timestamp: 0 for backlog in backlogs for timestamp in backlog.waiting}, step, 0
+            {timestamp: 0 for backlog in backlogs for timestamp in backlog.waiting}, step, lingering=0
         )
+
         fine_step = min(step, max(leaving.interval, _FINE_STEP))
-        highs = self._points(
+        maximum_per_step = self._points(
             f"max(max_over_time(({waiting})[{step}s:{fine_step}s]))", self._days_with_metric(waiting), step
         )
-        for _ in range(_HIGHEST_BACKLOGS):
-            peak_at = max(highs, key=highs.__getitem__, default=0)
-            if not highs.get(peak_at):
-                break
-            span = TimeSpan(
-                max(peak_at - _SECONDS_AROUND_PEAK, self.window.start),
-                min(peak_at + _SECONDS_AROUND_PEAK, self.window.end),
-            )
-            fine_backlogs = self._sample_backlogs(
-                waiting, leaving, fine_step, max(fine_step, 2 * leaving.interval + 1), [span]
-            )
+        fine_range = max(fine_step, 2 * leaving.interval + 1)  # a rate needs two scrapes
+        for span in self._spans_around_peaks(maximum_per_step):
+            fine_backlogs = self._sample_backlogs(waiting, leaving, fine_step, fine_range, [span])
             backlogs += [replace(backlog, is_fine=True) for backlog in fine_backlogs]
-            highs = {timestamp: high for timestamp, high in highs.items() if not span.start <= timestamp <= span.end}
         return backlogs, covered
+
+    def _spans_around_peaks(self, points: Points) -> Iterator[TimeSpan]:
+        """Yield a time span around each of the few highest non-zero points, ignoring points in earlier spans."""
+        for _ in range(_HIGHEST_BACKLOGS):
+            peak_at = max(points, key=points.__getitem__, default=0)
+            if not points.get(peak_at):
+                break
+            start = max(peak_at - _SECONDS_AROUND_PEAK, self.window.start)
+            end = min(peak_at + _SECONDS_AROUND_PEAK, self.window.end)
+            yield TimeSpan(start, end)
+            points = {timestamp: value for timestamp, value in points.items() if not start <= timestamp <= end}
 
     def _sample_backlogs(
         self, waiting: str, leaving: Rate, step: int, seconds: int, days: Sequence[TimeSpan]
@@ -385,7 +401,10 @@ class History:
         return self._totals[query, jumps]
 
     def totals_by(self, label: str, selector: str) -> dict[str, float]:
-        """Return the increase of a counter over the window, for each value of a label."""
+        """Return the increase of a counter over the window, for each value of a label.
+
+        The `[5m]` rate is only a template, which is rewritten to count the events in each hour.
+        """
         rows = self._hourly_by_labels(f"sum by ({label}) (rate({selector}[5m]))")
         return {dict(row).get(label, ""): math.fsum(points.values()) for row, points in rows.items()}
 
@@ -412,7 +431,9 @@ class History:
 
     def _increase(self, query: str, span: TimeSpan) -> list[tuple[Labels, float]]:
         """Return the labels of each series of a rate query, and its increase in the span as the server gives it."""
-        series = self._series(increase_over(query, span.seconds), TimeSpan(span.end - MINUTE, span.end), MINUTE, 0)
+        # One evaluation at the end covers the whole span.
+        last_minute = TimeSpan(span.end - MINUTE, span.end)
+        series = self._series(increase_over(query, span.seconds), last_minute, step=MINUTE, halvings=0)
         return [(labels, value) for labels, points in series for value in points.values()]
 
     @property
@@ -445,9 +466,13 @@ class History:
 
     def _covered_seconds(self, points: Points, step: int, lingering: int) -> float:
         """Return the seconds that have data. A rate still has a value for `lingering` seconds after its data ends."""
+        if not points:
+            return 0
+        # The extra time after the window makes missing data at its end count as a gap.
         times = [*sorted(points), self.window.end + step]
         gap_count = sum(later - earlier > step for earlier, later in pairwise(times))
-        return min(self.window.seconds, max(step, len(points) * step - gap_count * lingering)) if points else 0
+        seconds = len(points) * step - gap_count * lingering
+        return min(self.window.seconds, max(step, seconds))
 
     def _points(self, query: str, days: Sequence[TimeSpan], step: int) -> Points:
         """Return the values of a query on these days by Unix time, with all its series merged."""
@@ -461,7 +486,7 @@ class History:
         steps = max(1, span.seconds // step)
         can_halve = halvings > 0 and steps > 1
         attempt = metric_of(query), halvings
-        # To wait for the same timeout on each day would use up the time of the run.
+        # If this metric has already timed out at this span size on another day, split at once instead of waiting again.
         if not can_halve or attempt not in self._timeouts:
             try:
                 return self.client.series(self.spelling.query(query), span.end - (steps - 1) * step, span.end, step)

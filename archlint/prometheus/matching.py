@@ -47,7 +47,8 @@ class Matching:
         self._grouped: list[tuple[str, str]] = []
         self.with_own_metrics: set[Component] = set()
         """The services with custom metrics, for which a note already suggests settings."""
-        self._matched: defaultdict[str, set[Row]] = defaultdict(set)
+        self._matched_rows_by_metric: defaultdict[str, set[Row]] = defaultdict(set)
+
         self._shared_jobs = _shared_jobs(history, mapping)
         self._naming_selectors = mapping.selectors
         templates = [
@@ -57,8 +58,9 @@ class Matching:
         ]
         self.naming = (*self.naming_labels(templates), "server_port", *self._shared_jobs)
         """All labels that may name a component."""
+
         self.in_shared_jobs = [f'{one_of("job", jobs)}, {label}="$name"' for label, jobs in self._shared_jobs.items()]
-        """Selectors that the alerts do not try."""
+        """Extra selectors that find a component in a job that scrapes several programs. The alerts don't use them."""
         extended_selectors = {key: (*mapping.selectors[key], *self.in_shared_jobs) for key in ("target", "exporter")}
         self.mapping = replace(mapping, selectors={**mapping.selectors, **extended_selectors})
 
@@ -85,27 +87,28 @@ class Matching:
 
     def naming_labels(self, templates: Iterable[str]) -> list[str]:
         """Return the labels that selector templates compare with a placeholder, such as `$name`."""
-        # A template such as `$service` stands for several selectors. A matcher's groups are its label, operator and
-        # value.
-        variants = (variant for text in templates for variant in self._naming_selectors.get(text[1:], (text,)))
-        return list(
-            dict.fromkeys(matcher[1] for text in variants for matcher in MATCHER.finditer(text) if "$" in matcher[3])
-        )
+        labels = []
+        for template in templates:
+            # A template such as `$service` stands for all the selectors of that name.
+            for selector in self._naming_selectors.get(template[1:], (template,)):
+                labels += [matcher["label"] for matcher in MATCHER.finditer(selector) if "$" in matcher["value"]]
+        return list(dict.fromkeys(labels))
 
     def narrowing(self, query: str, series: Series) -> str | None:
         """Return the extra matchers that keep a query from counting twice, or None if it has no data.
 
-        Raises AmbiguousError.
+        The series are recorded as matched. Raises AmbiguousError if they come from several environments.
         """
         selector = first_selector(query)
         mapping = self.mapping
         rows = self.history.rows(selector, ("instance", "pod", *self.naming, *mapping.copies, *mapping.environments))
         if not rows:
             return None
-        self._matched[metric_of(selector)] |= rows
+        self._matched_rows_by_metric[metric_of(selector)] |= rows
         label_sets = [dict(row) for row in rows]
         self._reject_mixed_environments(selector, label_sets, series)
         matchers = []
+        # `copies` are the labels that differ when one instance is scraped twice, such as by two jobs.
         for label in mapping.copies:
             if duplicates := _duplicate_values(label_sets, label):
                 label_sets = [row for row in label_sets if row.get(label) not in duplicates]
@@ -114,20 +117,21 @@ class Matching:
 
     def _reject_mixed_environments(self, selector: str, rows: Sequence[dict[str, str]], series: Series) -> None:
         """Raise AmbiguousError if the rows come from several environments and the selector chooses none of them."""
-        selected_labels = {matcher[1] for matcher in MATCHER.finditer(selector)}
+        selected_labels = {matcher["label"] for matcher in MATCHER.finditer(selector)}
         for label in (*self.mapping.environments, *_JOB_LABELS):
             values = sorted({row[label] for row in rows if label in row})
-            is_ambiguous = label not in selected_labels
-            if label in _JOB_LABELS:  # OpenTelemetry's `job` is NAMESPACE/NAME
-                is_ambiguous = len({value.rpartition("/")[2] for value in values}) == 1 and not series.setting(
-                    "service"
-                )
+            if label in _JOB_LABELS:
+                # OpenTelemetry's `job` is NAMESPACE/NAME, so one name in several jobs means several environments.
+                service_names = {value.rpartition("/")[2] for value in values}
+                is_ambiguous = len(service_names) == 1 and not series.setting("service")
+                setting = "service"
+            else:
+                is_ambiguous = label not in selected_labels
+                setting = "labels"
             if len(values) > 1 and is_ambiguous:
                 name = series.component.name
                 likely = next((value for value in values if "prod" in value.lower()), values[0])
-                line = setting_line(
-                    name, "service" if label in _JOB_LABELS else "labels", _matchers_for_value(label, likely)
-                )
+                line = setting_line(name, setting, _matchers_for_value(label, likely))
                 shown = ", ".join(values[:MAX_LISTED])
                 raise AmbiguousError(
                     f"couldn't measure '{name}' because `{label}` has several values ({shown}). "
@@ -138,17 +142,21 @@ class Matching:
         """Return the name of each service that has request metrics, with each metric and the service's labels in it."""
         rows_by_name = defaultdict(list)
         for convention in self._service_conventions():
-            if convention.counted_by != "caller":
-                labels = self.naming_labels(convention.service)
-                metric = self.metric(convention.requests)
-                selector = self.all_of(convention, convention.service)
-                kept_labels = (*labels, "instance")
-                for row in self.history.rows(selector, (*kept_labels, *self._shared_jobs)):
-                    name = name_in(row, labels)
-                    (_, program) = self.program_of(dict(row))
-                    name = program if name == name_in(row, ["job"]) else _without_affixes(name, convention)
-                    if name:
-                        rows_by_name[name].append((metric, frozenset(pair for pair in row if pair[0] in kept_labels)))
+            if convention.counted_by == "caller":
+                continue
+            labels = self.naming_labels(convention.service)
+            metric = self.metric(convention.requests)
+            selector = self.all_of(convention, convention.service)
+            kept_labels = (*labels, "instance")
+            for row in self.history.rows(selector, (*kept_labels, *self._shared_jobs)):
+                name = name_in(row, labels)
+                if name == name_in(row, ["job"]):  # a job may scrape several programs, so name the program
+                    _, name = self.program_of(dict(row))
+                else:
+                    name = _without_affixes(name, convention)
+                if name:
+                    service_labels = frozenset((label, value) for label, value in row if label in kept_labels)
+                    rows_by_name[name].append((metric, service_labels))
         return rows_by_name
 
     def program_of(self, target: Mapping[str, str]) -> tuple[str, str]:
@@ -176,17 +184,22 @@ class Matching:
 
     def exporters(self) -> Iterator[ScrapedExporter]:
         """Yield the scraped exporters of each technology, except for a second job that scrapes the same instances."""
-        rows = (dict(row) for rows in self._matched.values() for row in rows)
-        matched = {(row.get("job"), row.get("instance", row.get("job"))) for row in rows}
+        matched_instances = set()
+        for rows in self._matched_rows_by_metric.values():
+            for row in rows:
+                labels = dict(row)
+                matched_instances.add((labels.get("job"), labels.get("instance", labels.get("job"))))
+
         for exporter in field_metric_rules().exporters:
             targets = self.targets(exporter)
+            # For each program, as (matchers, name): whether each of its instances belongs to a component.
             programs = defaultdict[tuple[str, str], dict[str, bool]](dict)
-            copies = _duplicate_values(targets, "job")
+            duplicate_jobs = _duplicate_values(targets, "job")
             for target in sorted(targets, key=lambda target: target["instance"]):
                 job = target["job"]
                 instance = target["instance"]
-                if job not in copies:
-                    programs[self.program_of(target)][instance] = (job, instance) in matched
+                if job not in duplicate_jobs:
+                    programs[self.program_of(target)][instance] = (job, instance) in matched_instances
             for (matchers, name), instances in sorted(programs.items()):
                 unmatched = tuple(instance for instance, is_matched in instances.items() if not is_matched)
                 yield ScrapedExporter(exporter, name, matchers, tuple(instances), unmatched)
@@ -208,27 +221,40 @@ class Matching:
             return False
         for selector in series.filled(f"{series.exporter.metric}{{$exporter}}"):
             if rows := self.history.rows(selector, ("job", "instance")):
-                self._matched[metric_of(selector)] |= rows
-                nodes = sorted({dict(row).get("instance", "") for row in rows})
-                if isinstance(component, Datastore | Cache) and len(nodes) > series.most_exporters():
-                    self.note(
-                        f"{', '.join(nodes[:MAX_LISTED])} are treated as nodes of '{component.name}'. "
-                        "If they are separate servers, add a component for each and set its `exporter` under `metrics`"
-                    )
+                self._matched_rows_by_metric[metric_of(selector)] |= rows
+                self._note_extra_nodes(series, rows)
                 return True
+
         if not series.takes_only_exporter():
             return False
-        targets = self.targets(series.exporter, series.as_caller(['job!=""'])[0])
-        jobs, instances = ({target[label] for target in targets} for label in ("job", "instance"))
-        if len(instances) == 1 or (len(jobs) == 1 and len(instances) <= series.most_exporters()):
-            settings = {**self.mapping.components.get(component.name, {}), "exporter": one_of("job", jobs)}
-            self.mapping = replace(self.mapping, components={**self.mapping.components, component.name: settings})
-            self.note_of(
-                "matched by technology, because there is only one such exporter: {}",
-                f"job `{min(jobs)}` to '{component.name}'",
-            )
-            return self.match_exporter(component)
+        any_job = series.as_caller(['job!=""'])[0]
+        targets = self.targets(series.exporter, any_job)
+        jobs = {target["job"] for target in targets}
+        instances = {target["instance"] for target in targets}
+        is_one_deployment = len(instances) == 1 or (len(jobs) == 1 and len(instances) <= series.most_exporters())
+        if is_one_deployment:
+            self._assign_exporter_jobs(component, jobs)
+            return self.match_exporter(component)  # the new selector now finds it
         return False
+
+    def _assign_exporter_jobs(self, component: Component, jobs: set[str]) -> None:
+        """Set the component's `exporter` selector to these jobs, as if the user had configured it, and note that."""
+        settings = {**self.mapping.components.get(component.name, {}), "exporter": one_of("job", jobs)}
+        self.mapping = replace(self.mapping, components={**self.mapping.components, component.name: settings})
+        self.note_of(
+            "matched by technology, because there is only one such exporter: {}",
+            f"job `{min(jobs)}` to '{component.name}'",
+        )
+
+    def _note_extra_nodes(self, series: Series, rows: set[Row]) -> None:
+        """Add a note if more exporter instances match a datastore or cache than it is expected to have."""
+        component = series.component
+        nodes = sorted({dict(row).get("instance", "") for row in rows})
+        if isinstance(component, Datastore | Cache) and len(nodes) > series.most_exporters():
+            self.note(
+                f"{', '.join(nodes[:MAX_LISTED])} are treated as nodes of '{component.name}'. "
+                "If they are separate servers, add a component for each and set its `exporter` under `metrics`"
+            )
 
     def metric(self, name: str) -> str:
         """Return the name of a metric after the user's `rename` settings."""
@@ -244,14 +270,15 @@ class Matching:
 
     def is_matched(self, metric: str, row: Row) -> bool:
         """Return whether a component has matched this row of a metric, or the same instance under another job."""
-        without_job = frozenset(pair for pair in row if pair[0] != "job")
-        has_only_instance = len(without_job) == 1 and any(label == "instance" for label, _ in without_job)
-        return any((without_job if has_only_instance else row) <= other for other in self._matched[metric])
+        without_job = frozenset((label, value) for label, value in row if label != "job")
+        has_only_instance = [label for label, _ in without_job] == ["instance"]
+        identifying_labels = without_job if has_only_instance else row
+        return any(identifying_labels <= matched for matched in self._matched_rows_by_metric[metric])
 
 
 def constant_matchers(template: str) -> str:
     """Return the matchers of a selector template that are the same for each component."""
-    return ", ".join(matcher[0] for matcher in MATCHER.finditer(template) if "$" not in matcher[3])
+    return ", ".join(matcher.group() for matcher in MATCHER.finditer(template) if "$" not in matcher["value"])
 
 
 def _shared_jobs(history: History, mapping: MetricMapping) -> dict[str, set[str]]:
@@ -263,8 +290,13 @@ def _shared_jobs(history: History, mapping: MetricMapping) -> dict[str, set[str]
     for target in map(dict, history.rows('up{job!=""}', ("job", *mapping.program_labels))):
         for label in target.keys() & mapping.program_labels:
             programs[label, target["job"]].add(target[label])
+
+    def priority(label_and_job: tuple[str, str]) -> tuple[int, int]:
+        label, _ = label_and_job
+        return -len(programs[label_and_job]), mapping.program_labels.index(label)
+
     jobs: dict[str, set[str]] = {}
-    for label, job in sorted(programs, key=lambda key: (-len(programs[key]), mapping.program_labels.index(key[0]))):
+    for label, job in sorted(programs, key=priority):
         if len(programs[label, job]) > 1:
             jobs.setdefault(label, set()).add(job)
     return jobs
@@ -273,8 +305,10 @@ def _shared_jobs(history: History, mapping: MetricMapping) -> dict[str, set[str]
 def _without_affixes(name: str, convention: Convention) -> str:
     """Return a name without the prefix or suffix of the convention: a proxy's backend `be_shop` gives `shop`."""
     for matcher in MATCHER.finditer(convention.service[0]):
-        # Use the unquoted pattern of a regex matcher to capture what `$name` stands for.
-        if matcher[2] == "=~" and (match := re.fullmatch(matcher[3][1:-1].replace("$name", "(?P<name>.+?)"), name)):
+        if matcher["operator"] != "=~":
+            continue
+        unquoted_pattern = matcher["value"][1:-1]  # such as `be_$name`
+        if match := re.fullmatch(unquoted_pattern.replace("$name", "(?P<name>.+?)"), name):
             return match["name"]
     return name
 
@@ -290,10 +324,11 @@ def _matchers_for_value(label: str, value: str) -> str:
 def name_in(row: Row, labels: Sequence[str]) -> str:
     """Return the component name that the first of these labels has in a row, or an empty string."""
     values = dict(row)
-    # `job` comes last, because it may be the job of a collector.
+    # `job` comes last, because it may name a collector. `exported_` labels come first: the program itself set them.
     ordered = sorted(labels, key=lambda label: (label == "job", not label.startswith("exported_")))
     name = next((values[label] for label in ordered if values.get(label, "unknown") != "unknown"), "")
-    return name.rpartition("/")[2]
+    _namespace, _, bare_name = name.rpartition("/")
+    return bare_name
 
 
 def setting_line(component: str, key: str, value: str) -> str:

@@ -46,24 +46,31 @@ def _minutes_without_metrics(own_traffic: Traffic, instance_queries: Sequence[st
     """Return the minutes, since its first requests, in which a service has neither requests nor instances."""
     history = matching.history
     rate = own_traffic.rate
-    if rate.covered >= history.window.end - rate.span.start - rate.range:
+    has_no_gaps = rate.covered >= history.window.end - rate.span.start - rate.range
+    if has_no_gaps:
         return set()
     missing = set(range(history.window.end, rate.span.start + rate.range, -MINUTE))
     for source in own_traffic.sources:
         missing -= history.minutes_with(rate_over(source.rate(), rate.range))
     for query in instance_queries:
-        # A series that just ends still has a value for five minutes.
+        # Require a recent sample, because Prometheus repeats a series' last value for five minutes.
         missing -= history.minutes_with(f"{query} and count(count_over_time({first_selector(query)}[{rate.range}s]))")
+    # With a single scrape target, its outage can't be told from an outage of Prometheus.
     if not missing or len(history.rows(_TARGETS, matching.naming)) < 2:
         return missing
     # Ignore the minutes near a gap in all scrapes, because Prometheus itself was down then.
-    scraped = history.minutes_with(f"count(count_over_time({_TARGETS}[{rate.range}s]))")
-    margin = (rate.range // MINUTE + 1) * MINUTE
+    return _away_from_scrape_gaps(missing, rate.range, history)
+
+
+def _away_from_scrape_gaps(minutes: set[int], range_seconds: int, history: History) -> set[int]:
+    """Return the minutes around which Prometheus kept scraping, for at least `range_seconds` on either side."""
+    scraped = history.minutes_with(f"count(count_over_time({_TARGETS}[{range_seconds}s]))")
+    margin = (range_seconds // MINUTE + 1) * MINUTE
     start = history.window.start
     end = history.window.end
     return {
         minute
-        for minute in missing
+        for minute in minutes
         if all(near in scraped for near in range(minute - margin, minute + margin + 1, MINUTE) if start < near <= end)
     }
 
@@ -80,7 +87,10 @@ def _spans_of(minutes: Iterable[int]) -> list[TimeSpan]:
 
 
 def _covers_outage(view: Traffic, outage: TimeSpan, history: History) -> bool:
-    """Return whether a view has counted the requests of an outage, as failed or as answered."""
+    """Return whether this traffic metric accounts for the requests during an outage.
+
+    It does if it shows most of them as failed, or if it still counted over half the typical number.
+    """
     margin = view.rate.range
     around = TimeSpan(outage.start - margin, min(outage.end + margin, history.window.end))
     failed = counted_in(view.failed, around, history)

@@ -21,7 +21,11 @@ _ENOUGH_MESSAGES = 500
 
 
 def hottest_key(topic: Element, rule: FieldMetricRule, history: History) -> MetricValue | None:
-    """Return the measured share of a topic's hottest key, or None for one partition or too few messages."""
+    """Return the measured share of a topic's hottest key, or None for one partition or too few messages.
+
+    Metrics only show partitions, so the key's share is estimated from that of the busiest partition. The rule's `query`
+    is the rate of each partition, and its `per` is the rate of the topic.
+    """
     topic_rate = history.rate(rule.per)
     busiest = history.rate(f"max({rule.query})")
     if topic_rate is None or busiest is None or topic_rate.peak <= 0:
@@ -30,19 +34,25 @@ def hottest_key(topic: Element, rule: FieldMetricRule, history: History) -> Metr
     if len(counts) < 2 or sum(counts) < _ENOUGH_MESSAGES:
         return None
     # The checks multiply the share by the peak of the topic, which may be at another time.
-    share = min(max(counts) / sum(counts), busiest.peak / topic_rate.peak)
+    partition_share = min(max(counts) / sum(counts), busiest.peak / topic_rate.peak)
+
     margin = 1 + spread_of(sum(counts) / len(counts))
-    # The field holds the share before a split.
+    # A key may be split over several partitions, but the field holds the share of the whole key.
     split = present(stated(topic.spec, "partition_key.split")) or 1
-    low = key_share_at(share / margin, len(counts)) * split
-    high = share * margin * split
-    remark = f"the busiest of {len(counts)} partitions gets {_percent(share)}"
+    low = key_share_at(partition_share / margin, len(counts)) * split
+    high = partition_share * margin * split
+
+    remark = f"the busiest of {len(counts)} partitions gets {_percent(partition_share)}"
     basis = basis_of(f"{busiest.query} / {topic_rate.query}", busiest.covered, history, remark)
     declared = stated(topic.spec, rule.field)
-    # Only report the share if the topic has no key, or its partitions are too even to reveal a hot key.
+    # Without a key, or with partitions too even to reveal one, report the partition's share for information only.
     if declared == NONE or (declared is None and low <= 0):
-        return MetricValue(topic, rule.field, _percent(share), low, high, basis, "share of the busiest partition")
-    return MetricValue(topic, rule.field, _percent(key_share_at(share, len(counts)) * split), min(low, 1), high, basis)
+        return MetricValue(
+            topic, rule.field, _percent(partition_share), low, high, basis, level="share of the busiest partition"
+        )
+    return MetricValue(
+        topic, rule.field, _percent(key_share_at(partition_share, len(counts)) * split), min(low, 1), high, basis
+    )
 
 
 def _counts_at_peak(query: str, busiest: Rate, history: History) -> list[float]:

@@ -26,7 +26,7 @@ from archlint.prometheus.traffic import (
     with_data,
 )
 from archlint.prometheus.unmatched import note_own_metrics
-from archlint.queries.monitoring.series import Requests
+from archlint.queries.monitoring.series import Requests, Series
 from archlint.records import replace
 from archlint.system.elements import NONE, Call, Component, Element, External, Flow, Service, System, stated
 from archlint.system.naming import name_element
@@ -70,28 +70,30 @@ class RequestMeasurer:
         series = self._matching.series(component)
         consumes = isinstance(component, Service) and bool(component.consumes)
         if consumes and not component.incoming_calls and not component.entered_by:
-            return  # its requests are probes
+            return  # a pure consumer's only requests are health probes
         sources = with_data(series.possibly_served(), series, self._matching)
         traffic = traffic_of(sources, self._history)
         if sources:
             reject_unshared_workers(sources[0], series, self._history)
             note_probes(component, traffic.sources[0] if traffic else sources[0], self._matching)
         if traffic is None:
-            if sources or any(probes_of(source, self._history) for source in series.served()):
-                self.counted.add(component)
-                self._matching.note_of(
-                    "no load was measured for {} because the metrics show no requests other than probes",
-                    f"'{component.name}'",
-                )
+            self._note_if_only_probes(series, sources)
             yield from self.of_callee(component, callers)
             return
         self.counted.add(component)
         # Conventions may share a counter, and differ in their histograms.
         self.sources[component] = [source for source in sources if source.counted == traffic.sources[0].counted]
+        yield from self._server_load(component, traffic, consumes=consumes)
+        if isinstance(component, Service):
+            yield from self._service_measurements(component, traffic, sources, list(callers.values()))
+
+    def _server_load(self, component: Component, traffic: Traffic, *, consumes: bool) -> Iterator[MetricValue]:
+        """Yield the load of a component and of the flows that enter it. `consumes` says that it also gets messages."""
         convention = traffic.sources[0].convention
-        is_called = any(isinstance(call.caller, Service) for call in component.incoming_calls)
+        is_counted_at_gateway = convention.counted_by == "gateway"
+        has_internal_callers = any(isinstance(call.caller, Service) for call in component.incoming_calls)
         # Skip the load if the metrics miss part of it: internal calls that bypass the gateway, or messages.
-        if (convention.counted_by != "gateway" or not is_called) and not consumes:
+        if not (is_counted_at_gateway and has_internal_callers) and not consumes:
             self.served[component] = traffic
             yield from self._load(component, "load.", traffic)
         if convention.from_spans:
@@ -99,10 +101,18 @@ class RequestMeasurer:
                 f"the load on '{component.name}' was measured from spans, so it is too low if you sample traces"
             )
         yield from self._flow_measurements(
-            component, traffic, is_whole=convention.counted_by == "gateway" or not is_called
+            component, traffic, is_only_from_flows=is_counted_at_gateway or not has_internal_callers
         )
-        if isinstance(component, Service):
-            yield from self._service_measurements(component, traffic, sources, list(callers.values()))
+
+    def _note_if_only_probes(self, series: Series, sources: Sequence[Requests]) -> None:
+        """Record and note a component that has no traffic, if it does have request metrics or probes."""
+        component = series.component
+        if sources or any(probes_of(source, self._history) for source in series.served()):
+            self.counted.add(component)
+            self._matching.note_of(
+                "no load was measured for {} because the metrics show no requests other than probes",
+                f"'{component.name}'",
+            )
 
     def of_callee(self, component: Component, callers: Callers) -> Iterator[MetricValue]:
         """Yield the load, latency and availability of a component from the metrics of its callers.
@@ -115,13 +125,12 @@ class RequestMeasurer:
         has_all_callers = not component.entered_by and all(
             call.caller.name in callers for call in component.incoming_calls
         )
-        if has_all_callers and (
-            isinstance(component, External) or (isinstance(component, Service) and not component.consumes)
-        ):
+        gets_only_calls = isinstance(component, External) or (isinstance(component, Service) and not component.consumes)
+        if has_all_callers and gets_only_calls:
             yield from self._load_by_callers(component, traffics)
         if component.name not in component.system.networks:
             busiest = max(traffics, key=lambda traffic: traffic.rate.peak)
-            yield from self._latency(component, busiest.sources, busiest, 0)
+            yield from self._latency(component, busiest.sources, busiest, service_time=0)
             if availability := callee_availability(component, traffics, self._matching):
                 yield availability
 
@@ -141,6 +150,7 @@ class RequestMeasurer:
             )
             if all(source.convention.counted_by == "gateway" for source in sources):
                 note_own_metrics(service, self._matching)
+        # Latency includes queueing, so it is measured outside the service: at a proxy, or else at the busiest caller.
         latency_sources: Sequence[Requests] = proxies
         if callers and not proxies:
             latency_sources = max(callers, key=lambda calls: self._history.total(calls[0].rate()))
@@ -165,26 +175,29 @@ class RequestMeasurer:
                 yield from percentiles(component, source, traffic, self._history)
                 return
 
-    def _flow_measurements(self, entry: Component, traffic: Traffic, *, is_whole: bool) -> Iterator[MetricValue]:
+    def _flow_measurements(
+        self, entry: Component, traffic: Traffic, *, is_only_from_flows: bool
+    ) -> Iterator[MetricValue]:
         """Yield the load of each flow that enters at this component, and note the flows that cannot be told apart.
 
-        `is_whole` says that all of the traffic comes from flows.
+        `is_only_from_flows` says that all of the traffic comes from flows.
         """
         series = self._matching.series(entry)
         unmeasured = list[Flow]()
         for flow in entry.entered_by:
             flow_traffic: Traffic | None = None
-            if series.of_flow(flow):
+            has_own_matchers = bool(series.of_flow(flow))
+            if has_own_matchers:
                 flow_traffic = traffic_of(
                     with_data(series.possibly_served(flow), series, self._matching), self._history
                 )
-            elif is_whole and len(entry.entered_by) == 1 and flow.spec.operation is None:
+            elif is_only_from_flows and len(entry.entered_by) == 1 and flow.spec.operation is None:
                 flow_traffic = traffic
             if flow_traffic is None:
                 unmeasured.append(flow)
                 continue
             self.served[flow] = flow_traffic
-            yield from self._load(flow, "", flow_traffic)
+            yield from self._load(flow, prefix="", traffic=flow_traffic)
         note_mixed_flows(entry, unmeasured, traffic.sources[0], self._matching)
 
     def _load(self, element: Element, prefix: str, traffic: Traffic) -> Iterator[MetricValue]:
@@ -242,20 +255,27 @@ class RequestMeasurer:
             for service in system.services.values()
             if service in self.served and (service.entered_by or not service.incoming_calls)
         ]
-        days = _requests_by_day(entries, self._history)
-        weeks = (max(days, default=0) + 1) // _WEEK - 1
-        days_apart = weeks * _WEEK
+        requests_by_days_ago = _requests_by_day(entries, self._history)
+        whole_weeks = (max(requests_by_days_ago, default=0) + 1) // _WEEK
+        weeks_apart = whole_weeks - 1
+        days_apart = weeks_apart * _WEEK
         ratios = [
-            days[day] / days[day + days_apart] for day in range(_WEEK) if days.get(day) and days.get(day + days_apart)
+            requests_by_days_ago[day] / requests_by_days_ago[day + days_apart]
+            for day in range(_WEEK)
+            if requests_by_days_ago.get(day) and requests_by_days_ago.get(day + days_apart)
         ]
-        if weeks < 1 or len(ratios) < _WEEK - 2:
+        missing_weekdays = _WEEK - len(ratios)
+        if weeks_apart < 1 or missing_weekdays > 2:
             return None
+
         monthly = sorted(ratio ** (MONTH / DAY / days_apart) - 1 for ratio in ratios)
         growth = round(max(0, statistics.median(monthly)), 3)
         # The range of the daily estimates, without the highest and the lowest, gives the uncertainty.
         spread = max(TOLERANCE * growth, (monthly[-2] - monthly[1]) / 2, 0.01)
         query = self._history.total_query(" + ".join(f"({traffic.counted})" for traffic in entries))
-        basis = basis_of(query, len(days) * DAY, self._history, f"the last week compared with {days_apart}d earlier")
+        basis = basis_of(
+            query, len(requests_by_days_ago) * DAY, self._history, f"the last week compared with {days_apart}d earlier"
+        )
         return MetricValue(system, "growth", manifest_value(growth, "growth"), growth - spread, growth + spread, basis)
 
 

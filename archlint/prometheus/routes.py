@@ -40,27 +40,36 @@ def note_probes(component: Component, source: Requests, matching: Matching) -> N
         )
     for probe in probes_of(source, matching.history):
         matching.note_of("excluded probes and scrapes from the load: {}", f"{probe} on '{component.name}'")
+    _note_ids_in_routes(component, routes, matching)
+    if possible_probes := [route for route in routes if re.fullmatch(matching.mapping.probes["doubtful"], route)]:
+        exclusion = negate(one_of(label, possible_probes))
+        labels = f"{configured_labels}, {exclusion}" if configured_labels else exclusion
+        line = setting_line(component.name, "labels", labels)
+        matching.note(
+            f"the load on '{component.name}' includes {', '.join(possible_probes)}. To exclude probes, set: {line}"
+        )
+
+
+def _note_ids_in_routes(component: Component, routes: list[str], matching: Matching) -> None:
+    """Add a note if many route labels are raw paths, such as `/items/7`, instead of templates."""
     if len(with_ids := list(filter(_ID.search, routes))) > MAX_LISTED:
         matching.note(
             f"the route labels for '{component.name}' contain IDs, such as {with_ids[0]}. `rate()` misses the first "
             "request in each series, so the load is too low and alerts miss failures. "
             "Configure its metrics library to label requests by route template"
         )
-    if doubtful := [route for route in routes if re.fullmatch(matching.mapping.probes["doubtful"], route)]:
-        line = setting_line(
-            component.name, "labels", ", ".join(filter(None, (configured_labels, negate(one_of(label, doubtful)))))
-        )
-        matching.note(f"the load on '{component.name}' includes {', '.join(doubtful)}. To exclude probes, set: {line}")
 
 
 def probes_of(source: Requests, history: History) -> list[str]:
     """Return the label values, such as routes, of the requests that are left out as probes."""
     matchers = source.probe_matchers()
-    # Invert each exclusion, such as `route!="/health"`, to select the requests that it removes.
-    selectors = {matcher: with_matchers(source.without(matchers).counted, negate(matcher)) for matcher in matchers}
-    return [
-        route for key, selector in selectors.items() for route in history.values_of(key.partition("!")[0], selector)
-    ]
+    probes = []
+    for exclusion in dict.fromkeys(matchers):
+        # Invert each exclusion, such as `route!="/health"`, to select the requests that it removes.
+        label, _, _ = exclusion.partition("!")
+        excluded_requests = with_matchers(source.without(matchers).counted, negate(exclusion))
+        probes += history.values_of(label, excluded_requests)
+    return probes
 
 
 def note_mixed_flows(entry: Component, flows: list[Flow], source: Requests, matching: Matching) -> None:
@@ -96,29 +105,36 @@ def is_misleading(
     objectives = {flow: objective for flow in flows if (objective := stated(SloScope.objective(flow), "availability"))}
     if len(flows) < 2:
         return False
-    parts: dict[str, MetricValue] = {}
+    by_flow_or_route: dict[str, MetricValue] = {}
     misleads = False
     for flow, objective in objectives.items():
         if flow.entry is service and flow in served:
             flow_measurement = availability(service, [served[flow]], history)
-            flow_parts = {flow.name: flow_measurement} if flow_measurement else {}
-        else:  # it may use only the routes that work
-            flow_parts = (
-                dict(_availability_by_route(overall, traffic, history)) if _midpoint(overall) < objective else {}
-            )
-        parts |= flow_parts
-        misleads |= any(_disagree(part, overall, objective) for part in flow_parts.values())
+            relevant = {flow.name: flow_measurement} if flow_measurement else {}
+        elif _midpoint(overall) < objective:
+            # The flow isn't measured separately, and may use only the routes that meet its SLO.
+            relevant = dict(_availability_by_route(overall, traffic, history))
+        else:
+            continue
+        by_flow_or_route |= relevant
+        misleads |= any(_disagree(part, overall, objective) for part in relevant.values())
     if misleads:
-        worst = sorted(parts, key=lambda name: _midpoint(parts[name]))[:MAX_LISTED]
-        details = ", ".join(f"{name} {parts[name].value}" for name in worst)
-        message = (
-            f"skipped `{overall.field}` for '{service.name}' because the overall {overall.value} would apply to every "
-            f"flow, but it varies by request type ({details})"
-        )
-        if stated(service.spec, overall.field) is not None:
-            message += ". Remove the current value from the manifest"
-        matching.note(message)
+        _note_varying_availability(overall, by_flow_or_route, matching)
     return misleads
+
+
+def _note_varying_availability(overall: MetricValue, parts: Mapping[str, MetricValue], matching: Matching) -> None:
+    """Note that a service's overall availability is skipped, and list the worst of its flows or routes (`parts`)."""
+    service = overall.element
+    worst = sorted(parts, key=lambda name: _midpoint(parts[name]))[:MAX_LISTED]
+    details = ", ".join(f"{name} {parts[name].value}" for name in worst)
+    message = (
+        f"skipped `{overall.field}` for '{service.name}' because the overall {overall.value} would apply to every "
+        f"flow, but it varies by request type ({details})"
+    )
+    if stated(service.spec, overall.field) is not None:
+        message += ". Remove the current value from the manifest"
+    matching.note(message)
 
 
 def _disagree(part: MetricValue, overall: MetricValue, objective: float) -> bool:

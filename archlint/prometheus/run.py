@@ -87,13 +87,32 @@ class Monitoring:
         components = [
             component for component in system.components.values() if not isinstance(component, Topic | Users | Job)
         ]
-        measurements, unmeasured = [], []
-        # A note on its queues says why a broker with an exporter has no measurements.
-        brokers = [
-            component
-            for component in components
-            if matching.match_exporter(component) and isinstance(component, Broker)
+        measurements, unmeasured = self._measure_each(components, edges, requests, calls)
+        measurements += filter(None, [requests.growth(system)])
+
+        note_unmatched(components, unmeasured, matching)
+        warn_of_requests_without_alerts(requests.sources, matching)
+        self._note_limits(requests.served.values())
+
+        # Show each query with the metric names that the server stores.
+        stored_query = self._history.spelling.query
+        return [
+            replace(measurement, basis=replace(measurement.basis, query=stored_query(measurement.basis.query)))
+            for measurement in measurements
         ]
+
+    def _measure_each(
+        self, components: list[Component], edges: Edges, requests: RequestMeasurer, calls: CallMeasurer
+    ) -> tuple[list[MetricValue], list[Component]]:
+        """Return the measurements of the components, and the components for which no metrics were found."""
+        matching = self._matching
+        measurements, unmeasured = [], []
+        monitored_brokers = []
+        for component in components:
+            has_exporter = matching.match_exporter(component)
+            if has_exporter and isinstance(component, Broker):
+                monitored_brokers.append(component)
+
         for index, component in enumerate(components):
             self._progress = f", {index} of {len(components)} components"
             callers = {caller: sources for (caller, callee), sources in edges.items() if callee == component.name}
@@ -103,22 +122,14 @@ class Monitoring:
                 matching.note(str(error))
                 continue
             measurements += component_measurements
-            is_seen = (
-                component in requests.counted or component.consumes
-                if isinstance(component, Service)
-                else component_measurements
-            )
-            if not is_seen and component not in brokers:
+            if isinstance(component, Service):
+                is_monitored = component in requests.counted or bool(component.consumes)
+            else:
+                # A monitored broker without measurements gets its own note, about its queues.
+                is_monitored = bool(component_measurements) or component in monitored_brokers
+            if not is_monitored:
                 unmeasured.append(component)
-        measurements += filter(None, [requests.growth(system)])
-        note_unmatched(components, unmeasured, matching)
-        warn_of_requests_without_alerts(requests.sources, matching)
-        self._note_limits(requests.served.values())
-        stored_query = self._history.spelling.query
-        return [
-            replace(measurement, basis=replace(measurement.basis, query=stored_query(measurement.basis.query)))
-            for measurement in measurements
-        ]
+        return measurements, unmeasured
 
     def _component_measurements(
         self, component: Component, callers: Callers, requests: RequestMeasurer, calls: CallMeasurer
@@ -129,6 +140,7 @@ class Monitoring:
         else:
             yield from requests.of_callee(component, callers)
         for measurement in exporter_measurements(component, self._matching):
+            # A load from request metrics takes precedence over the exporter's.
             if not (component in requests.served and measurement.field.startswith("load.")):
                 yield measurement
         if isinstance(component, Service):

@@ -42,15 +42,15 @@ class _StoredMetric:
 
         def stored_matcher(matcher: re.Match[str]) -> str:
             """Return the matcher with its label as the server stores it."""
-            return (
-                json.dumps(self.labels[matcher[1]]) + matcher[2] + matcher[3]
-                if matcher[1] in self.labels
-                else matcher[0]
-            )
+            label, operator, value = matcher.groups()
+            if label not in self.labels:
+                return matcher.group()
+            return json.dumps(self.labels[label]) + operator + value
 
         matchers = MATCHER.sub(stored_matcher, matchers)
         if _PLAIN_NAME.fullmatch(self.name):
             return f"{self.name}{{{matchers}}}"
+        # PromQL needs a name with dots in quotes, inside the braces.
         return f"{{{json.dumps(self.name, ensure_ascii=False)}, {matchers}}}"
 
 
@@ -65,6 +65,7 @@ class Spelling:
         self._client = client
         self._days = stored
         self._units = mapping.units
+
         settings = (mapping.settings, *mapping.components.values())
         self._histograms = {
             *(convention.histogram for convention in mapping.conventions),
@@ -76,22 +77,28 @@ class Spelling:
             name for convention in mapping.conventions for name in (convention.requests, convention.failures)
         }
         self._wanted_names |= {pool.size for pool in field_metric_rules().pools}
-        self._forms: defaultdict[str, list[_StoredMetric]] = defaultdict(list)
-        self._plain: defaultdict[str, list[str]] = defaultdict(list)
+
+        self._stored_forms: defaultdict[str, list[_StoredMetric]] = defaultdict(list)
+        self._query_names_by_stored: defaultdict[str, list[str]] = defaultdict(list)
         for name in sorted(stored):
-            for plain, form in self._query_names(name):
-                self._forms[plain].append(form)
-                self._plain[name].append(plain)
-        for plain in stored.keys() & self._forms.keys():
-            self._forms[plain].insert(0, _StoredMetric(plain, "", {}))
+            for query_name, form in self._query_names(name):
+                self._stored_forms[query_name].append(form)
+                self._query_names_by_stored[name].append(query_name)
+        # A metric that is also stored under its query name prefers that form.
+        for query_name in stored.keys() & self._stored_forms.keys():
+            self._stored_forms[query_name].insert(0, _StoredMetric(query_name, "", {}))
+        self.unread = self._histograms_without_unit(stored)
+
+    def _histograms_without_unit(self, stored: Mapping[str, tuple[int, int]]) -> list[str]:
+        """Return the stored names that match a known histogram, but lack the unit suffix that is needed to read it."""
         # Span metrics are in seconds or milliseconds, as the collector is configured.
-        stems = {histogram.rpartition("_")[0] for histogram in self._histograms} - self._units.keys()
+        names_without_unit = {histogram.rpartition("_")[0] for histogram in self._histograms} - self._units.keys()
         suspects = (name for name in sorted(stored) if "." in name or name.endswith("_duration_count"))
-        self.unread = [name for name in suspects if name.replace(".", "_").removesuffix("_count") in stems]
+        return [name for name in suspects if name.replace(".", "_").removesuffix("_count") in names_without_unit]
 
     def plain(self, stored: str) -> list[str]:
         """Return the names by which queries refer to a stored metric."""
-        return self._plain.get(stored, [stored])
+        return self._query_names_by_stored.get(stored, [stored])
 
     def is_stored(self, name: str) -> bool:
         """Return whether the server stores a metric under the name that queries use."""
@@ -99,8 +106,12 @@ class Spelling:
 
     def selectors(self, selector: str) -> list[str]:
         """Return the selector once for each form in which the server stores its metric."""
-        forms = self._forms.get(metric_of(selector))
-        return [form.selector(selector.partition("{")[2][:-1]) for form in forms] if forms else [selector]
+        forms = self._stored_forms.get(metric_of(selector))
+        if not forms:
+            return [selector]
+        _, _, after_brace = selector.partition("{")
+        matchers = after_brace[:-1]
+        return [form.selector(matchers) for form in forms]
 
     def query(self, query: str) -> str:
         """Return the query with each metric replaced by the forms in which the server stores it."""
@@ -108,34 +119,45 @@ class Spelling:
 
         def stored_expression(use: re.Match[str]) -> str:
             """Return one use of a metric, rewritten for its stored forms."""
-            forms = [_expression(form, use, grouped) for form in self._forms.get(use["metric"], ())]
+            forms = [_expression(form, use, grouped) for form in self._stored_forms.get(use["metric"], ())]
             # If a series is stored both natively and classically, `or` takes one of them.
             if len(forms) > 1:
                 return f"({' or '.join(forms)})"
             return forms[0] if forms else use[0]
 
-        return _METRIC_USE.sub(stored_expression, query) if self._forms else query
+        return _METRIC_USE.sub(stored_expression, query) if self._stored_forms else query
 
     def _query_names(self, name: str) -> Iterator[tuple[str, _StoredMetric]]:
         """Yield each name that queries use for a stored metric, with its stored form, if the two differ."""
-        part = next((part for part in _HISTOGRAM_SUFFIXES if name.endswith(part)), "")
-        stem = name.replace(".", "_").removesuffix(part)
+        stored_suffix = next((suffix for suffix in _HISTOGRAM_SUFFIXES if name.endswith(suffix)), "")
+        stem = self._conventional_stem(name, stored_suffix)
+        if stem not in self._wanted_names:
+            return
+        is_native_histogram = not stored_suffix and stem in self._histograms
+        if not is_native_histogram and stem + stored_suffix == name:
+            return
+
+        start, end = self._days[name]
+        stored = _StoredMetric(name, part="", labels={})
+        # A summary also has series without a suffix, but unlike a native histogram's, they have a `quantile` label.
+        if is_native_histogram and not self._client.names(start, end, stored.selector('quantile=""')):
+            return
+        stored_labels = self._client.labels(start, end, stored.selector(""))
+        labels = {label.replace(".", "_"): label for label in stored_labels if "." in label}
+        if is_native_histogram:  # one series replaces `_count`, `_sum` and `_bucket`
+            for suffix in _HISTOGRAM_SUFFIXES:
+                yield stem + suffix, _StoredMetric(name, part=suffix, labels=labels)
+        else:
+            yield stem + stored_suffix, _StoredMetric(name, part="", labels=labels)
+
+    def _conventional_stem(self, name: str, histogram_suffix: str) -> str:
+        """Return a name without its histogram suffix, in Prometheus style: underscores, and a unit or `_total`."""
+        stem = name.replace(".", "_").removesuffix(histogram_suffix)
         if stem in self._units:
             stem += f"_{self._units[stem]}"
         elif "_" in stem and f"{stem}_total" in self._wanted_names:
             stem += "_total"
-        if stem not in self._wanted_names:
-            return
-        is_native = not part and stem in self._histograms
-        if not is_native and stem + part == name:
-            return
-        # A summary has series of the bare name too.
-        if is_native and not self._client.names(*self._days[name], _StoredMetric(name, "", {}).selector('quantile=""')):
-            return
-        stored_labels = self._client.labels(*self._days[name], _StoredMetric(name, "", {}).selector(""))
-        labels = {label.replace(".", "_"): label for label in stored_labels if "." in label}
-        for suffix in _HISTOGRAM_SUFFIXES if is_native else (part,):
-            yield stem + suffix, _StoredMetric(name, suffix if is_native else "", labels)
+        return stem
 
 
 def _expression(form: _StoredMetric, use: re.Match[str], grouped: list[str]) -> str:
@@ -146,6 +168,7 @@ def _expression(form: _StoredMetric, use: re.Match[str], grouped: list[str]) -> 
     # A native histogram has its buckets in its values, so only the count and the sum need a function.
     if form.part in ("_count", "_sum") and use["function"] != "count_over_time":
         text = f"histogram{form.part}({text})"
+    # Copy a stored label such as `http.route` to the name that the query groups by, `http_route`.
     for label in grouped:
         if label in form.labels:
             text = f'label_replace({text}, "{label}", "$1", {json.dumps(form.labels[label])}, "(.+)")'

@@ -10,7 +10,7 @@ from archlint.records import dataclass
 
 _NEARBY_SECONDS = 900
 _LEAST_RISE, _STEEP_RISE = 1.5, 10
-_FOOT = 0.25
+_MIN_SHARE_OF_HEIGHT = 0.25
 """A spike lasts while the rate is above this share of its height."""
 _UNEXPLAINED = 0.1
 """A false restart explains all of a spike but this share."""
@@ -27,7 +27,7 @@ class Spike:
     usual: float
 
     def is_sudden(self, seconds: int) -> bool:
-        """Return whether a rate over `seconds` is raised by at most two scrapes, or far above the usual one."""
+        """Return whether the spike is brief, lasting no longer than the rate's range of `seconds`, or very steep."""
         return self.last - self.first <= seconds or self.peak > _STEEP_RISE * self.usual
 
     def is_false_restart(self, seconds: int, counted: float, moved: float) -> bool:
@@ -54,14 +54,13 @@ def highest_spike(points: Points, seconds: int) -> Spike | None:
     peak_at = max(points, key=points.__getitem__)
     peak = points[peak_at]
     nearby = sorted(timestamp for timestamp in points if abs(timestamp - peak_at) <= _NEARBY_SECONDS)
-    usual = statistics.median(
-        [points[timestamp] for timestamp in nearby if abs(timestamp - peak_at) > seconds] or [peak]
-    )
+    rates_outside_peak = [points[timestamp] for timestamp in nearby if abs(timestamp - peak_at) > seconds]
+    usual = statistics.median(rates_outside_peak or [peak])
     if peak <= max(0, _LEAST_RISE * usual):
         return None
 
     def is_raised(timestamp: int) -> bool:
-        return points[timestamp] >= usual + _FOOT * (peak - usual)
+        return points[timestamp] >= usual + _MIN_SHARE_OF_HEIGHT * (peak - usual)
 
     position = nearby.index(peak_at)
     first = min(takewhile(is_raised, reversed(nearby[: position + 1])))

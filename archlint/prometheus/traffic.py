@@ -150,8 +150,8 @@ def measure_peak(element: Element, field: str, rate: Rate, history: History, att
     remarks = [f"a lower bound, scraped every {rate.interval}s"] if is_coarse else []
     remarks += _retry_remarks(attempts)
     basis = basis_of(rate.query, rate.covered, history, ", ".join(remarks))
-    measurement = quantity(element, field, rate.peak / attempts, "rate", basis, rate.peak * MINUTE)
-    # The busiest minute may lie across two intervals.
+    measurement = quantity(element, field, rate.peak / attempts, "rate", basis, events=rate.peak * MINUTE)
+    # A one-minute burst may be averaged over two scrape intervals, so the real peak may be that much higher.
     return replace(measurement, high=measurement.high * 2 * rate.interval / MINUTE) if is_coarse else measurement
 
 
@@ -191,7 +191,10 @@ def availability(element: Element, traffics: Sequence[Traffic], history: History
 def failure_share(traffics: Sequence[Traffic], history: History) -> float:
     """Return the share of failed attempts in all this traffic."""
     failed = sum(history.total(traffic.failed) for traffic in traffics)
-    return failed and failed / max(1, sum(history.total(traffic.counted) for traffic in traffics))
+    if not failed:
+        return failed
+    attempts = sum(history.total(traffic.counted) for traffic in traffics)
+    return failed / max(1, attempts)
 
 
 def counted_in(query: str, span: TimeSpan, history: History) -> float:
@@ -221,16 +224,11 @@ def percentiles(element: Element, source: Requests, traffic: Traffic, history: H
 
     A percentile is left out if it lies above the last bound, or if less than one request lies above it.
     """
-    counted = history.counted_in(source.bucket_rates(), traffic.busiest)
-    counts: dict[float, float] = {}
-    for labels, count in counted:
-        bound = _float_or_nan(labels.get("le", "")) / source.per_second
-        if bound > 0:  # "1" and "1.0" are one bucket, of before and after an upgrade
-            counts[bound] = counts.get(bound, 0) + count
+    counts = _cumulative_bucket_counts(source, traffic.busiest, history)
     total = counts.get(math.inf, 0)
     basis = _basis_at_peak(source.bucket_rates(), traffic, history)
     for name, share in _PERCENTILES.items():
-        buckets = (bucket for bucket in pairwise([0, *sorted(counts)]) if counts[bucket[1]] >= share * total)
+        buckets = ((lower, upper) for lower, upper in pairwise([0, *sorted(counts)]) if counts[upper] >= share * total)
         low, high = next(buckets, (0, math.inf))
         if total * (1 - share) >= 1 and high < math.inf:
             unit, factor = ("s", 1) if low >= 1 else ("ms", 1000)
@@ -240,6 +238,18 @@ def percentiles(element: Element, source: Requests, traffic: Traffic, history: H
             yield MetricValue(
                 element, f"latency.{name}", value, min(low, high / margin), max(high, low * margin), basis
             )
+
+
+def _cumulative_bucket_counts(source: Requests, span: TimeSpan, history: History) -> dict[float, float]:
+    """Return how many requests in the span took at most each bucket bound, by that bound in seconds."""
+    counted = history.counted_in(source.bucket_rates(), span)
+    counts: dict[float, float] = {}
+    for labels, count in counted:
+        bound = _float_or_nan(labels.get("le", "")) / source.per_second
+        if bound > 0:
+            # An upgrade may respell a bound from "1" to "1.0", so add up the series of one bucket.
+            counts[bound] = counts.get(bound, 0) + count
+    return counts
 
 
 def _float_or_nan(text: str) -> float:

@@ -30,22 +30,8 @@ def note_unmatched(components: Sequence[Component], unmeasured: Sequence[Compone
         if server := server_of(store):
             matching.note_of(f"load and size for {{}} are only measured as part of '{server.name}'", f"'{store.name}'")
     unmeasured = [component for component in unmeasured if not server_of(component)]
-    known = {normal(matching.series(component).setting("name") or component.name) for component in components}
-    unmatched_names = [
-        name
-        for name, rows in sorted(matching.servers().items())
-        if normal(name) not in known and not any(matching.is_matched(metric, row) for metric, row in rows)
-    ]
     services = [component for component in unmeasured if isinstance(component, Service)]
-    unscraped = [service.name for service in services if not matching.found_by(service, "target", "up")]
-    likely_components = {
-        similar: name for name in unscraped for similar in get_close_matches(name, unmatched_names, 1, 0.5)
-    }
-    for name in sorted(unmatched_names, key=lambda name: name not in likely_components)[:MAX_LISTED]:
-        line = setting_line(likely_components.get(name, "NAME"), "name", name)
-        matching.note(f"the request metrics for `{name}` don't match any component. To map them, set: {line}")
-    if len(unmatched_names) > MAX_LISTED:
-        matching.note(f"{len(unmatched_names) - MAX_LISTED} more services don't match any component")
+    _note_unmatched_services(components, services, matching)
     for note in islice(_unmatched_exporter_notes(unmeasured, matching), MAX_LISTED):
         matching.note(note)
     _note_shared_jobs(components, unmeasured, matching)
@@ -54,6 +40,28 @@ def note_unmatched(components: Sequence[Component], unmeasured: Sequence[Compone
     if unmeasured:
         listed = listed_names(component.name for component in unmeasured)
         matching.note(f"no load metrics found for {listed}. Set custom metric names under `metrics` in archlint.toml")
+
+
+def _note_unmatched_services(
+    components: Sequence[Component], unmeasured: Sequence[Service], matching: Matching
+) -> None:
+    """Note the request metrics that match no component, and suggest an unmeasured service with a similar name."""
+    known = {normal(matching.series(component).setting("name") or component.name) for component in components}
+    unmatched_names = [
+        name
+        for name, rows in sorted(matching.servers().items())
+        if normal(name) not in known and not any(matching.is_matched(metric, row) for metric, row in rows)
+    ]
+
+    unscraped = [service.name for service in unmeasured if not matching.found_by(service, key="target", metric="up")]
+    likely_components = {
+        similar: name for name in unscraped for similar in get_close_matches(name, unmatched_names, n=1, cutoff=0.5)
+    }
+    for name in sorted(unmatched_names, key=lambda name: name not in likely_components)[:MAX_LISTED]:
+        line = setting_line(likely_components.get(name, "NAME"), "name", name)
+        matching.note(f"the request metrics for `{name}` don't match any component. To map them, set: {line}")
+    if len(unmatched_names) > MAX_LISTED:
+        matching.note(f"{len(unmatched_names) - MAX_LISTED} more services don't match any component")
 
 
 def _unmatched_exporter_notes(unmeasured: Sequence[Component], matching: Matching) -> Iterator[str]:
@@ -66,42 +74,54 @@ def _unmatched_exporter_notes(unmeasured: Sequence[Component], matching: Matchin
         exporter = scraped.exporter
         matchers_by_place = {scraped.name: scraped.matchers}
         candidates = [component for component in unmeasured if runs(component, *exporter.runs)]
-        if len(scraped.instances) > 1 and (len(candidates) > 1 or scraped.unmatched != scraped.instances):
+        is_partly_matched = scraped.unmatched != scraped.instances
+        if len(scraped.instances) > 1 and (len(candidates) > 1 or is_partly_matched):
             matchers_by_place = {
                 instance: f"{scraped.matchers}, {one_of('instance', [instance])}" for instance in scraped.unmatched
             }
-        is_only_exporter = len(matchers_by_place) == sum(other.exporter is exporter for other in unmatched) == 1
+        jobs_of_technology = sum(other.exporter is exporter for other in unmatched)
+        is_only_exporter = jobs_of_technology == 1 and len(matchers_by_place) == 1
         for place, matchers in matchers_by_place.items():
-            by_name = [
-                store.name for store in candidates if (is_only_exporter and len(candidates) == 1) or store.name in place
-            ]
             databases = databases_of(exporter, matchers, matching) if is_only_exporter else []
-            by_database = [store.name for store in candidates if database_of(store, databases)]
-            for name in by_database or (by_name if len(by_name) == 1 else ["NAME"]):
+            for name in _likely_owners(candidates, place, databases, is_only_exporter=is_only_exporter):
                 line = setting_line(name, "exporter", matchers)
                 yield f"the {exporter.technology} exporter at `{place}` matches no component. To map it, set: {line}"
 
 
+def _likely_owners(
+    candidates: Sequence[Component], job_or_instance: str, databases: Sequence[str], *, is_only_exporter: bool
+) -> list[str]:
+    """Return the names of the components that an exporter probably monitors, or the placeholder "NAME"."""
+    named_like_database = [store.name for store in candidates if database_of(store, databases)]
+    if named_like_database:
+        return named_like_database
+    if is_only_exporter and len(candidates) == 1:
+        return [candidates[0].name]
+    named_like_exporter = [store.name for store in candidates if store.name in job_or_instance]
+    return named_like_exporter if len(named_like_exporter) == 1 else ["NAME"]
+
+
 def _note_shared_jobs(components: Sequence[Component], unmeasured: Sequence[Component], matching: Matching) -> None:
-    """Note the setting that the alerts need for each component that was found in a job of several programs."""
+    """Suggest a selector setting for each component whose scrape job also scrapes other programs."""
     # The alerts select by job, so they need a setting for a component that only another label names.
-    targets = {
-        service.name: matching.found_by(service, "target", "up")
+    template_by_service = {
+        service.name: matching.found_by(service, key="target", metric="up")
         for service in components
         if isinstance(service, Service)
     }
-    one_template_fits_all = len(set(targets.values()) - {""}) == 1
+    one_template_fits_all = len(set(template_by_service.values()) - {""}) == 1
     for component in components:
         series = matching.series(component)
         template = ""
-        keys = ("components", component.name, "target")
+        setting_path = ("components", component.name, "target")
         if series.exporter and not series.takes_only_exporter():
             template = matching.found_by(component, "exporter", series.exporter.metric)
-            keys = (*keys[:2], "exporter")
+            setting_path = ("components", component.name, "exporter")
         elif one_template_fits_all or component not in unmeasured:  # otherwise `note_own_metrics` suggests it
-            template = targets.get(component.name, "")
+            template = template_by_service.get(component.name, "")
         if template in matching.in_shared_jobs:
-            line = toml_line(["target"] if one_template_fits_all and component.name in targets else keys, template)
+            use_global_setting = one_template_fits_all and component.name in template_by_service
+            line = toml_line(["target"] if use_global_setting else setting_path, template)
             matching.note_of(
                 f"found {{}} in a shared scrape job. For alerts to work, set: {line}", f"'{component.name}'"
             )
@@ -110,8 +130,10 @@ def _note_shared_jobs(components: Sequence[Component], unmeasured: Sequence[Comp
 def note_own_metrics(service: Component, matching: Matching) -> None:
     """Note the settings that would read a service's request metrics, if it has some that no convention names."""
     series = matching.series(service)
-    target = matching.found_by(service, "target", "up")
-    settings = own_metrics(series.filled(f"{{{target or '$target'}}}")[0], matching)
+    target = matching.found_by(service, key="target", metric="up")
+    template = target or "$target"  # the placeholder expands to the configured selector
+    selector = series.filled("{" + template + "}")[0]
+    settings = own_metrics(selector, matching)
     if settings and target in matching.in_shared_jobs:
         settings["target"] = target
     if "labels" in settings and series.setting("labels"):
@@ -131,25 +153,14 @@ def own_metrics(target: str, matching: Matching) -> dict[str, str]:
     `target` is `{matchers}`. The result is empty if there are no such metrics.
     """
     history = matching.history
-    day = history.newest_day(f"up{target}") or history.last_day
-    names = [name.replace(".", "_") for name in sorted(history.names_of(target, day))]
-    names = [
-        name for name in names if re.search("request|response|http", name) and not _NOT_INCOMING_REQUESTS.search(name)
-    ]
-    # A native histogram has no suffix, and its name ends with the unit.
-    histograms = [
-        name
-        for name in names
-        if unit_of(name)
-        and (name.endswith("_count") or (unit_of(name.rpartition("_")[2]) and not name.endswith("_total")))
-    ]
-    counters = [name for name in names if name.endswith("_total") and not unit_of(name) and "bytes" not in name]
+    histograms, counters = _request_like_metrics(target, history)
     labels = {name: history.labels_of(name + target) for name in (*histograms, *counters)[:_MAX_METRICS]}
-    # The one with the most labels tells routes and failures apart.
+    # Prefer histograms, and then the metric with the most labels, which best separates routes and failures.
     ordered = sorted(labels, key=lambda name: (name not in histograms, -len(labels[name])))
     failure_matchers = {name: next(_failure_matchers(name + target, labels[name], history), "") for name in ordered}
-    if not ordered or (ordered[0] not in histograms and not any(failure_matchers.values())):
+    if not histograms and not any(failure_matchers.values()):  # they show neither latency nor failures
         return {}
+
     request_metric = next((name for name in ordered if failure_matchers[name]), ordered[0])
     settings = {
         "histogram": next(
@@ -160,6 +171,24 @@ def own_metrics(target: str, matching: Matching) -> dict[str, str]:
         "labels": ", ".join(_probe_exclusions(request_metric + target, labels[request_metric], matching)),
     }
     return {key: value for key, value in settings.items() if value}
+
+
+def _request_like_metrics(target: str, history: History) -> tuple[list[str], list[str]]:
+    """Return a scraped target's duration histograms and counters whose names suggest incoming requests."""
+    day = history.newest_day(f"up{target}") or history.last_day
+    names = [name.replace(".", "_") for name in sorted(history.names_of(target, day))]
+    names = [
+        name for name in names if re.search("request|response|http", name) and not _NOT_INCOMING_REQUESTS.search(name)
+    ]
+    histograms = []
+    for name in filter(unit_of, names):
+        _, _, last_word = name.rpartition("_")
+        is_classic = name.endswith("_count")
+        is_native = unit_of(last_word) and not name.endswith("_total")  # its name ends with the unit
+        if is_classic or is_native:
+            histograms.append(name)
+    counters = [name for name in names if name.endswith("_total") and not unit_of(name) and "bytes" not in name]
+    return histograms, counters
 
 
 def status_matcher(selector: str, history: History) -> str:
@@ -179,7 +208,7 @@ def _failure_matchers(selector: str, labels: Collection[str], history: History) 
 
 def _probe_exclusions(selector: str, labels: Collection[str], matching: Matching) -> Iterator[str]:
     """Yield a matcher that leaves out the probes, for each label that has values of probes."""
-    known_matchers = [
+    known_exclusions = [
         matcher
         for convention in matching.mapping.conventions
         for matcher in MATCHER.finditer(convention.without_probes)
@@ -189,7 +218,7 @@ def _probe_exclusions(selector: str, labels: Collection[str], matching: Matching
             value
             for value in matching.history.values_of(label, selector)
             if re.fullmatch(matching.mapping.probes["routes"], value)
-            or any(matcher[1] == label and not accepts(matcher, value) for matcher in known_matchers)
+            or any(matcher["label"] == label and not accepts(matcher, value) for matcher in known_exclusions)
         ]
         if probes:
             yield negate(one_of(label, probes))

@@ -51,8 +51,28 @@ def updated(manifest: Loaded, monitoring: Monitoring, request: Request | None = 
     system = system_of(manifest)
     new_calls = _new_calls(system, unstated_calls(system, monitoring.edges(system)))
     with_calls = edited_under(manifest, system.document, new_calls)
+
     system = system_of(with_calls.manifest)
     measurements = monitoring.measurements(system)
+    to_write, notes = _select_writable(measurements, system)
+    values = dict(_path_and_value(measurement, system) for measurement in to_write)
+    with_measurements = edited_under(with_calls.manifest, system.document, values)
+
+    origins = {
+        _origin_path(measurement, system): measurement.origin
+        for measurement in to_write
+        if _path_and_value(measurement, system)[0] not in with_measurements.left_out
+    }
+    with_origins = edited_under(with_measurements.manifest, system.document, origins)
+    notes += _left_out_note(system, with_calls, with_measurements, with_origins)
+    return UpdatedManifest(with_origins.manifest, len(measurements), [*monitoring.notes, *notes])
+
+
+def _select_writable(measurements: list[MetricValue], system: System) -> tuple[list[MetricValue], list[str]]:
+    """Return the measurements to write to the manifest, and notes on the others.
+
+    One with a `level` is the usage of a limit, such as waiting messages, so it is only reported.
+    """
     notes = [_level_note(measurement) for measurement in measurements if measurement.level]
     to_write, unwritten = [], []
     for measurement in measurements:
@@ -63,16 +83,7 @@ def updated(manifest: Loaded, monitoring: Monitoring, request: Request | None = 
         else:
             to_write.append(measurement)
     notes += [f"{drift.message}; kept the manifest's value" for drift in differences(system, unwritten)]
-    values = dict(_path_and_value(measurement, system) for measurement in to_write)
-    with_measurements = edited_under(with_calls.manifest, system.document, values)
-    origins = {
-        _origin_path(measurement, system): measurement.origin
-        for measurement in to_write
-        if _path_and_value(measurement, system)[0] not in with_measurements.left_out
-    }
-    with_origins = edited_under(with_measurements.manifest, system.document, origins)
-    notes += _left_out_note(system, with_calls, with_measurements, with_origins)
-    return UpdatedManifest(with_origins.manifest, len(measurements), [*monitoring.notes, *notes])
+    return to_write, notes
 
 
 def _new_calls(system: System, pairs: Iterable[tuple[Service, Component]]) -> dict[Path, object]:
@@ -106,8 +117,10 @@ def _bare_key_name(measurement: MetricValue, system: System) -> str | None:
 def _origin_path(measurement: MetricValue, system: System) -> Path:
     """Return the path of the manifest entry that holds the origin of a measurement."""
     # Origins are stored under `system`, or under a top-level entry such as `services.api`.
-    holder = measurement.path[: 1 if measurement.element is system else 2]
-    return (*holder, ORIGINS, format_route(measurement.path[len(holder) :], value_at(system.document.data, holder)))
+    depth = 1 if measurement.element is system else 2
+    holder = measurement.path[:depth]
+    field_in_holder = format_route(measurement.path[depth:], value_at(system.document.data, holder))
+    return (*holder, ORIGINS, field_in_holder)
 
 
 def _may_write(measurement: MetricValue, system: System) -> bool:
@@ -131,6 +144,8 @@ def _may_write(measurement: MetricValue, system: System) -> bool:
         parent = value_at(filled, path[:length])
         if parent is not ABSENT and not isinstance(parent, dict):
             return False
+    # The spec also has the values that technology settings imply. `share` and `per_request` always have a default
+    # there.
     return measurement.field in ("share", "per_request") or stated(measurement.element.spec, measurement.field) is None
 
 

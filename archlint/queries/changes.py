@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterable, Mapping, Sequence
 
+from archlint.analysis.analyses import Analyses
 from archlint.analysis.costs.system_costs import FlowCost
 from archlint.engine.findings.listed_edits import ListedEdit
 from archlint.engine.findings.results import Since
@@ -60,7 +61,7 @@ def flow_and_cost_changes(request: Request, since: Since) -> FlowAndCostChanges:
     Flows come only from the first production environment, whose load the manifest declares.
     """
     base, head = both_sides(replace(request, productions=since.displaced))
-    before = _analyse_revision(*base, ())
+    before = _analyse_revision(*base, cut_off=())
     after = _analyse_revision(*head, since.cut_off)
     before = _with_new_names(before, since.edits)
     costs = _cost_changes(before, after)
@@ -79,31 +80,36 @@ def flow_and_cost_changes(request: Request, since: Since) -> FlowAndCostChanges:
 def _with_new_names(before: _RevisionResults, edits: Iterable[ListedEdit]) -> _RevisionResults:
     """Return the base revision's results with each renamed system, flow and component under its new name."""
     renames = [edit for edit in edits if edit.kind == "renamed"]
-    systems = {str(edit.before): edit.system for edit in renames if edit.noun == "system"}
-    # Both map (system, old name) to (new system, new name).
-    flow_names = {}
-    component_names = {}
-    for edit in renames:
-        system = edit.system
-        name = str(edit.before)
-        if edit.has_moved:  # the old name includes the system that it came from
-            system, _, name = name.partition("/")
-        old_key = systems.get(system, system), name
-        if edit.noun == "flow":
-            flow_names[old_key] = edit.system, edit.owner
-        else:
-            component_names[old_key] = edit.system, edit.owner
+    system_names = {str(edit.before): edit.system for edit in renames if edit.noun == "system"}
+    flow_names = _new_names([edit for edit in renames if edit.noun == "flow"], system_names)
+    component_names = _new_names([edit for edit in renames if edit.noun != "flow"], system_names)
+
     flows = {}
     for (old_system, name), flow in before.flows.items():
-        system = systems.get(old_system, old_system)
+        system = system_names.get(old_system, old_system)
         bottleneck = flow.bottleneck
         if bottleneck is not None and (system, bottleneck.component) in component_names:
             label = "/".join(component_names[system, bottleneck.component])
             bottleneck = replace(bottleneck, component=label.removeprefix(f"{system}/"))
         new_key = flow_names.get((system, name), (system, name))
         flows[new_key] = replace(flow, bottleneck=bottleneck)
-    bills = {systems.get(system, system): bill for system, bill in before.bills.items()}
+    bills = {system_names.get(system, system): bill for system, bill in before.bills.items()}
     return replace(before, flows=flows, bills=bills)
+
+
+def _new_names(
+    renames: Iterable[ListedEdit], system_names: Mapping[str, str]
+) -> dict[tuple[str, str], tuple[str, str]]:
+    """Map (system, old name) to (new system, new name) for each rename. Renamed systems go by `system_names`."""
+    names = {}
+    for edit in renames:
+        system = edit.system
+        old_name = str(edit.before)
+        new_name = edit.owner
+        if edit.has_moved:  # the old name includes the system that it came from
+            system, _, old_name = old_name.partition("/")
+        names[system_names.get(system, system), old_name] = edit.system, new_name
+    return names
 
 
 def _cost_of_production(request: Request, pair: ProductionPair) -> CostChange | None:
@@ -164,23 +170,35 @@ def _analyse_revision(
         return _RevisionResults({}, {})
     linked = load_and_link(sources, request, load_registry(deferred=True))
     analyses = linked.analyses
-    room = headroom(analyses, request, MAX_MULTIPLE)
+    capacity = headroom(analyses, request, MAX_MULTIPLE)
     systems = tuple(analyses.systems)
+
     bills = {}
     costs: dict[tuple[str, str], FlowCost] = {}
     for priced in map(analyses.costs.of, analyses.own_systems):
         bills[priced.system.name] = bill_of(priced, _unread_parts(linked, priced.system))
         costs |= {(priced.system.name, cost.flow.name): cost for cost in analyses.costs.of_flows(priced) if cost.month}
+
     flows = {}
     for result in objectives(analyses).flows:
         system = systems[0]
         name = result.flow
         if len(systems) > 1:  # labels then have the form `system/name`
             system, _, name = result.flow.partition("/")
-        bottleneck = next((limit for limit in room.limits if result.flow in limit.flows), None)
+        bottleneck = next((limit for limit in capacity.limits if result.flow in limit.flows), None)
         if bottleneck is not None:
             bottleneck = replace(bottleneck, component=bottleneck.component.removeprefix(f"{system}/"))
-        flows[system, name] = FlowSummary(result, bottleneck, costs.get((system, name)), result.flow in room.measured)
+        flows[system, name] = FlowSummary(
+            result, bottleneck, costs.get((system, name)), result.flow in capacity.measured
+        )
+    _mark_cut_flows(flows, analyses, cut_off)
+    return _RevisionResults(flows, bills, is_whole=len(systems) == len(sources))
+
+
+def _mark_cut_flows(
+    flows: dict[tuple[str, str], FlowSummary], analyses: Analyses, cut_off: Container[tuple[str, str]]
+) -> None:
+    """Set `is_cut` on the flows that need a caller of a removed host. `cut_off` has those callers as (system, name)."""
     for linked_system in analyses.systems.values():
         system = linked_system.name
         callers = [component for name, component in linked_system.components.items() if (system, name) in cut_off]
@@ -190,7 +208,6 @@ def _analyse_revision(
             key = system, flow.name
             if key in flows:
                 flows[key] = replace(flows[key], is_cut=True)
-    return _RevisionResults(flows, bills, is_whole=len(systems) == len(sources))
 
 
 def _unread_parts(linked: LinkedManifests, system: System) -> list[str]:

@@ -48,7 +48,7 @@ class Commands:
         self._technology = known_technology(component)
         self.platform = platform_of(component)
         self._names = names_in_commands(component)
-        self._runner = self._find_runner(knowledge)
+        self._deploy_technology = self._find_runner(knowledge)
 
     def actions(self) -> Iterator[Action]:
         """Yield the actions of the component's technology that apply to it, with its names filled in."""
@@ -89,7 +89,7 @@ class Commands:
     def missing_for(self, name: StepName) -> str:
         """Return what the manifest must set to get a command for the step, or ""."""
         if name in _PLATFORM_STEPS:
-            is_open = self._runner is None and self.platform in ("unknown", "compose", "host")
+            is_open = self._deploy_technology is None and self.platform in ("unknown", "compose", "host")
             return "its platform in `runs_on`" if is_open else ""
         # `_fits` returns None for a command that depends on an unset mode, version or tier.
         undecided = (candidate for candidate in self._candidates(name) if self._fits(candidate.fit) is None)
@@ -107,14 +107,17 @@ class Commands:
         placeholder = _NAMES_A_RESOURCE.search(template)
         if placeholder is None:
             return ""
-        name = self._names["object" if placeholder[1] == "workload" else placeholder[1]]
+        key = placeholder[1]
+        if key == "workload":  # that is `kind/name`, and "object" is the name alone
+            key = "object"
+        name = self._names[key]
         if name in (UNKNOWN_NAME, UNKNOWN_AUTOSCALER):
             return f". Replace {name} with the deployed name"
         return "" if self._component.is_imported else f". Check that the deployed name is '{name}'"
 
     def _candidates(self, name: StepName) -> list[Command]:
         """Return the commands for a step, from the platform or the technology, whether or not they apply."""
-        source = self._runner if name in _PLATFORM_STEPS else self._technology
+        source = self._deploy_technology if name in _PLATFORM_STEPS else self._technology
         return [command for command in source.commands if command.step == name] if source else []
 
     def _restore_losses(self) -> list[NotRestored]:
@@ -144,6 +147,8 @@ class Commands:
             return None
         if self.platform in ("kubernetes", "ecs", "lambda", "cloud-run"):
             return knowledge.technology(self.platform)
+
+        # On other platforms, use the first technology with deploy commands of its own: a host's, then the component's.
         hosts = [host for edge in component.outgoing if edge.kind == "runs_on" for host in edge.targets]
         for candidate in (*hosts, component):
             if runs(candidate, *PLATFORMS):

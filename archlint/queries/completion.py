@@ -16,6 +16,7 @@ from archlint.analysis.requests.started_work import work_started_by
 from archlint.analysis.throttling import drain_of
 from archlint.analysis.usage.consumers import consumer_usage
 from archlint.analysis.usage.drain import Drain
+from archlint.analysis.usage.model import Usage
 from archlint.analysis.values import Known
 from archlint.plugin import show
 from archlint.queries.completion_outages import long_outages
@@ -57,31 +58,41 @@ def completion_of(flow: Flow, analyses: Analyses, overloaded: Iterable[str] = ()
     work = work_started_by([(flow, flow.entry)])
     consumes = [part for part in work if isinstance(part, Consume)]
     at_peak = {consume: drain_of(consume, analyses, at_peak=True) for consume in consumes if consume.topic}
+
     delays = [delay for consume in consumes for delay in _consumer_delays(consume, at_peak, target, analyses)]
     outages = long_outages(flow, work, target, analyses)
-    delays += (_Delay(False if outage.is_certain else None, outage.reason) for outage in outages)
-    delays += (_Delay(None, f"'{name}' is overloaded at peak") for name in overloaded)
+    delays += (_Delay(met=False if outage.is_certain else None, reason=outage.reason) for outage in outages)
+    delays += (_Delay(met=None, reason=f"'{name}' is overloaded at peak") for name in overloaded)
     if delays:
         # A certain miss comes first, then a possible one, then a question.
         worst = min(delays, key=lambda delay: (delay.met is None, delay.is_question))
         return Completion(target, worst.met, worst.reason)
+
     if not consumes and any(reached.is_later for reached in work.values()):
-        return Completion(target, None, "archlint can't tell how long asynchronous calls and saga steps take")
+        return Completion(
+            target, met=None, reason="archlint can't tell how long asynchronous calls and saga steps take"
+        )
     if not consumes:
-        return Completion(target, None, "no consumer receives its messages")
+        return Completion(target, met=None, reason="no consumer receives its messages")
+
     # All steps may follow each other.
     total = sum(map(_longest_step, consumes))
     if exceeds(total, target):
-        return Completion(target, None, f"its steps take {show(total, 's')} if they run in sequence")
+        return Completion(target, met=None, reason=f"its steps take {show(total, 's')} if they run in sequence")
     if waits := dict(_backlog_waits(at_peak, analyses)):
-        slowest = max(waits, key=waits.__getitem__)
-        wait = waits[slowest]
-        reason = (
-            f"'{slowest.consumer.label}' builds a backlog at peak, "
-            f"so messages wait up to {show(wait, 's')} if the peak lasts an hour"
-        )
-        return Completion(target, None if exceeds(wait, target) else True, reason)
-    return Completion(target, True, "consumers keep up at peak")
+        return _backlog_verdict(waits, target)
+    return Completion(target, met=True, reason="consumers keep up at peak")
+
+
+def _backlog_verdict(waits: Mapping[Consume, float], target: float) -> Completion:
+    """Return "met" if the longest wait in a backlog is within the target, and otherwise "unknown"."""
+    slowest = max(waits, key=waits.__getitem__)
+    wait = waits[slowest]
+    reason = (
+        f"'{slowest.consumer.label}' builds a backlog at peak, "
+        f"so messages wait up to {show(wait, 's')} if the peak lasts an hour"
+    )
+    return Completion(target, None if exceeds(wait, target) else True, reason)
 
 
 def _backlog_waits(at_peak: Mapping[Consume, Drain], analyses: Analyses) -> Iterator[tuple[Consume, float]]:
@@ -97,12 +108,12 @@ def _consumer_delays(
     """Yield why the consumer misses the completion target, or may miss it."""
     name = consume.consumer.label
     if exceeds(step := _longest_step(consume), target):
-        yield _Delay(False, f"a message takes up to {show(step, 's')} in '{name}'")
+        yield _Delay(met=False, reason=f"a message takes up to {show(step, 's')} in '{name}'")
     elif consume.topic is not None:
         yield from _throughput_delays(consume, at_peak[consume], target, analyses)
         use = use_at_peak(consume.topic, analyses.load)
         if analyses.measures.is_throttled(consume.topic) or (use is not None and exceeds(use.share, 1.0)):
-            yield _Delay(None, f"'{consume.topic.label}' can't accept all messages at peak")
+            yield _Delay(met=None, reason=f"'{consume.topic.label}' can't accept all messages at peak")
 
 
 def _throughput_delays(consume: Consume, peak: Drain, target: float, analyses: Analyses) -> Iterator[_Delay]:
@@ -117,19 +128,33 @@ def _throughput_delays(consume: Consume, peak: Drain, target: float, analyses: A
         average = show(mean.arriving, "/s")
         yield _Delay(met, f"{_rate_text(consume, mean, analyses)}, so it never catches up with an average of {average}")
     elif not is_capacity_known:
-        yield _Delay(None, f"set `per_instance` and the instance count of '{consume.consumer.label}'", is_question=True)
+        yield _Delay(
+            met=None,
+            reason=f"set `per_instance` and the instance count of '{consume.consumer.label}'",
+            is_question=True,
+        )
     elif not isinstance(analyses.load.of_topic(topic), Known):
-        yield _Delay(None, f"set `rate` on each publisher to '{topic.label}'", is_question=True)
-    elif exceeds(needed := rate_within_lag(topic, analyses.load, target), peak.rate):
+        yield _Delay(met=None, reason=f"set `rate` on each publisher to '{topic.label}'", is_question=True)
+    else:
+        yield from _peak_delays(consume, peak, given(group), target, analyses)
+
+
+def _peak_delays(consume: Consume, peak: Drain, group: Usage, target: float, analyses: Analyses) -> Iterator[_Delay]:
+    """Yield the first reason why a consumer group with a known capacity and load may miss `target` seconds at peak."""
+    topic = given(consume.topic)
+    needed = rate_within_lag(topic, analyses.load, target)
+    if exceeds(needed, peak.rate):
         reason = f"{_rate_text(consume, peak, analyses)}, but a one-hour peak needs {show(needed, '/s')}"
-        if peak.rate and given(group).is_uneven:  # the group's rates hide how late its busiest consumer is
+        if peak.rate and group.is_uneven:  # the group's rates hide how late its busiest consumer is
             reason += f", so messages wait up to {show(longest_wait(topic, analyses.load, peak.rate), 's')}"
-        yield _Delay(None, reason)
+        yield _Delay(met=None, reason=reason)
     elif peak.limited_by not in (None, consume.consumer) and exceeds(peak.arriving, peak.rate):
         # A dependency rejects the excess, so those messages fail instead of waiting.
-        yield _Delay(None, f"'{given(peak.limited_by).label}' is overloaded at peak")
-    elif not isinstance(analyses.load.mean_of_topic(topic), Known) and given(group).is_overloaded:
-        yield _Delay(None, f"{_rate_text(consume, peak, analyses)}, less than its peak. Set `mean` on the flow")
+        yield _Delay(met=None, reason=f"'{given(peak.limited_by).label}' is overloaded at peak")
+    elif not isinstance(analyses.load.mean_of_topic(topic), Known) and group.is_overloaded:
+        yield _Delay(
+            met=None, reason=f"{_rate_text(consume, peak, analyses)}, less than its peak. Set `mean` on the flow"
+        )
 
 
 def _rate_text(consume: Consume, drain: Drain, analyses: Analyses) -> str:

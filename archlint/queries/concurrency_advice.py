@@ -51,23 +51,25 @@ def concurrency_advice(
     healthy = [_latency_or_hold_time(quantiles, call) for quantiles in healthy]
     if not healthy or not all(latency.points or latency.mean for latency in healthy):
         return _timeout_advice_without_number(call)
+
     call_rate = requests_making(call, rate.value) * rounds(call)
     if shortage.pools:
         timeouts = _acquire_timeout_advice(shortage, healthy)
     else:
         timeouts = _timeout_advice(call, _workers_for_waiting(shortage), call_rate * attempts.value, healthy)
     for advice in (*timeouts, *_bulkhead_advice(call, shortage, call_rate, healthy)):
-        override = f"{call.system.name}:{route_of(call, advice.field)}={advice.value}"
-        if (
-            trials is not None
-            and trials.harms(override) == []
-            and _has_free_workers(trials.analyses(override), call, loss)
-        ):
+        if trials is not None and _passes_trial(advice, call, loss, trials):
             return advice.text
     return (
         f"make calls from '{caller}' to {name_targets(call)} fail fast (`circuit_breaker`). "
         "No timeout or bulkhead value is known to be safe"
     )
+
+
+def _passes_trial(advice: Advice, call: Call, loss: Loss, trials: OverrideTrials) -> bool:
+    """Return whether applying the advice causes no new finding, and leaves the caller free workers after the loss."""
+    override = f"{call.system.name}:{route_of(call, advice.field)}={advice.value}"
+    return trials.harms(override) == [] and _has_free_workers(trials.analyses(override), call, loss)
 
 
 def _timeout_advice_without_number(call: Call) -> str:
@@ -79,7 +81,9 @@ def _timeout_advice_without_number(call: Call) -> str:
 
 def _workers_for_waiting(shortage: OutOfSlots, share: float = FEW) -> float:
     """Return how many workers waiting calls may hold: at most `share` of them, leaving room for bursts."""
-    return min(share * shortage.slots, HEADROOM * shortage.slots - shortage.other)
+    total_workers = shortage.slots
+    busy_with_other_work = shortage.other
+    return min(share * total_workers, HEADROOM * total_workers - busy_with_other_work)
 
 
 def _latency_or_hold_time(latency: Quantiles, call: Call) -> Quantiles:
@@ -99,7 +103,7 @@ def _acquire_timeout_advice(shortage: OutOfSlots, healthy: list[Quantiles]) -> I
     max_wait = (_workers_for_waiting(shortage) - pool.size) / pool.rate
     instances = shortage.slots / per_replica
     if 0 < max_wait < pool.wait:
-        limit = rounded_down(max_wait, 1)
+        limit = rounded_down(max_wait, digits=1)
         queue = MMc(pool.rate / instances, _mean_latency(healthy), round(pool.size / instances))
         if queue.utilisation < 1 and queue.wait_quantile(1 - CUT) <= limit:
             text = f"limit the connection wait on {name_element(pool.call)} to {show(limit, 's')}"
@@ -125,7 +129,7 @@ def _timeout_advice(call: Call, max_workers: float, attempt_rate: float, healthy
     current = call.timeout or math.inf
     if not 0 < max_timeout < current:
         return
-    limit = rounded_down(max_timeout, 1)
+    limit = rounded_down(max_timeout, digits=1)
     if limit >= max(map(slowest_healthy, healthy)):
         subject = name_element(call)
         new_value = f"{show(limit, 's')} (which ties up {show(attempt_rate * limit, 'workers')})"
@@ -140,12 +144,15 @@ def _timeout_advice(call: Call, max_workers: float, attempt_rate: float, healthy
 def _bulkhead_advice(call: Call, shortage: OutOfSlots, call_rate: float, healthy: list[Quantiles]) -> Iterator[Advice]:
     """Yield a bulkhead size that healthy calls almost never fill (Erlang B). Half the workers is tried first."""
     per_replica = stated(call.caller.spec, "capacity.concurrency")
-    if not isinstance(per_replica, float | int) or not shortage.slots:
+    total_workers = shortage.slots
+    if not isinstance(per_replica, float | int) or not total_workers:
         return
-    in_flight_per_replica = call_rate * _mean_latency(healthy) * per_replica / shortage.slots
-    for share in (FEW, HEADROOM):
-        size = int(_workers_for_waiting(shortage, share) / shortage.slots * per_replica + 1e-9)
-        if size > 0 and erlang_b(size, in_flight_per_replica) <= CUT:
+    in_flight_per_replica = call_rate * _mean_latency(healthy) * per_replica / total_workers
+    worker_shares = (FEW, HEADROOM)  # half, then three quarters
+    max_rejected_share = CUT
+    for share in worker_shares:
+        size = int(_workers_for_waiting(shortage, share) / total_workers * per_replica + 1e-9)
+        if size > 0 and erlang_b(size, in_flight_per_replica) <= max_rejected_share:
             text = f"limit {name_element(call)} to {size} concurrent requests per replica (`bulkhead`)"
             yield Advice("bulkhead", f"{{max_concurrent: {size}}}", text)
             return

@@ -224,10 +224,11 @@ def _open_prices(costs: SystemCost) -> Iterator[OpenPrice]:
 
 
 def _flow_price(costs: FlowCost) -> FlowPrice:
-    incomplete = tuple(component.label for component in costs.without)
-    if incomplete and not costs.month:
-        return FlowPrice(costs.flow.name, None, None, incomplete)
-    return FlowPrice(costs.flow.name, costs.month, costs.million, incomplete, costs.least)
+    """Return a flow's cost per month and per million requests. Both are None if only unpriced components remain."""
+    not_fully_priced = tuple(component.label for component in costs.without)
+    if not_fully_priced and not costs.month:
+        return FlowPrice(costs.flow.name, month=None, million=None, without=not_fully_priced)
+    return FlowPrice(costs.flow.name, costs.month, costs.million, not_fully_priced, costs.least)
 
 
 def _sum_charges(name: str, charges: tuple[Charge, ...], within: str | None) -> ComponentPrice:

@@ -34,8 +34,10 @@ def check_from(
 
 def ignored_in_files(imported: Imported, today: datetime.date) -> list[ReportedFinding]:
     """Return the findings of a draft that ignore comments in its source files accept."""
-    if not any(map(comments_in, dict.fromkeys(origin.file for origin in imported.finished.origins.values()))):
+    source_files = dict.fromkeys(origin.file for origin in imported.finished.origins.values())
+    if not any(map(comments_in, source_files)):
         return []
+    # Check a placeholder manifest that reuses the finished import, so that no file is read again.
     imports = Imports(last={"draft": imported}, may_read=False)
     request = Request(today, stand_in=Source("draft", STAND_IN_MANIFEST), imports=imports)
     return [finding for finding in run(request).findings if finding.suppressed is not None]

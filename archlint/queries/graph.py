@@ -100,16 +100,21 @@ def graph(analyses: Analyses, by: By = "team", around: Component | None = None) 
     # Add other dependencies only between components that have no runtime line.
     lines += _strongest(line for line in _other_lines(components) if (line.source, line.target) not in joined)
     if around is not None:
-        name = (around.broker if isinstance(around, Topic) else around).label
-        pairs = [(line.source, line.target) for line in lines]
-        pairs += ((component.label, host) for component in components for host in _hosts(component))
-        nearby = {name, *(end for pair in pairs if name in pair for end in pair)}
+        nearby = _neighbourhood(around, components, lines)
         components = [component for component in components if component.label in nearby]
         lines = tuple(line for line in lines if line.source in nearby and line.target in nearby)
     load = with_defaults(analyses.load)
     parts = [_node(analyses, load, component, by) for component in components]
     parts.sort(key=lambda part: (part.group != USERS, part.group == OUTSIDE))  # users first, outside last
     return Graph(" and ".join(analyses.systems), tuple(parts), lines)
+
+
+def _neighbourhood(around: Component, components: Iterable[Component], lines: Iterable[Line]) -> set[str]:
+    """Return the labels of a component and of those that share a line with it, host it or run on it."""
+    name = (around.broker if isinstance(around, Topic) else around).label
+    pairs = [(line.source, line.target) for line in lines]
+    pairs += ((component.label, host) for component in components for host in _hosts(component))
+    return {name, *(end for pair in pairs if name in pair for end in pair)}
 
 
 def _node(analyses: Analyses, load: Load, component: Component, by: By) -> GraphNode:

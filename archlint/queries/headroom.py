@@ -132,7 +132,7 @@ class Headroom:
 
     @property
     def exceeded_today(self) -> list[str]:
-        """Return the rest of `other_limits`."""
+        """Return the `other_limits` that are exceeded now, without any caller scaling out or deploying."""
         return [limit for limit in self.other_limits if limit not in self._at_full_scale]
 
     def limits_by_component(self, labels: Container[str]) -> dict[str, list[CapacityLimit]]:
@@ -146,7 +146,8 @@ class Headroom:
     @property
     def is_complete(self) -> bool:
         """Return whether each ceiling with a load was compared, and no load is assumed."""
-        return not (self.not_compared or self.assumed_loads or any(limit.loaded for limit in self.open))
+        has_undecided_limit_under_load = any(limit.loaded for limit in self.open)
+        return not (self.not_compared or self.assumed_loads or has_undecided_limit_under_load)
 
 
 def headroom(opened: Analyses, request: Request, to: float, loss: str | None = None) -> Headroom:
@@ -159,7 +160,7 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
     builder = LimitBuilder(sweep.today)
     with_assumed_load = _with_assumed_load(opened, analyses)
     moved = list(moved_loads(sweep)) if loss else []
-    uncounted = (f"{load.description}, which no row includes" for load in moved if load.use_today is None)
+    uncounted_loads = (f"{load.description}, which no row includes" for load in moved if load.use_today is None)
     limits = all_limits(sweep, builder, zone_loss=loss is not None, moved=moved)
     limits = [
         replace(limit, estimated=limit.component in with_assumed_load)
@@ -167,52 +168,54 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
         if _concerns_own(limit, analyses)
     ]
     limits = list(_with_omitted_work(limits, analyses.load))
+
     with_load = [component for component in analyses.load.solution.handled if analyses.load.at_least(component)]
     with_limit = {limit.component for limit in limits}
-    counted_at_max_replicas = {
-        limit.component for limit in limits if limit.resource in ("capacity", "consumers") and limit.code != "LAW125"
-    }
+
     with_capacity = dict.fromkeys(
         component for component in with_load if component.label in with_limit or use_at_peak(component, analyses.load)
     )
-    without_row = [component for component in with_load if component not in with_capacity and _is_sized(component)]
-    assumed_rates = dict(_assumed_consumer_rates(without_row, analyses.load))
+    without_capacity = [component for component in with_load if component not in with_capacity and _is_sized(component)]
+    assumed_rates = dict(_assumed_consumer_rates(without_capacity, analyses.load))
+
     exceeded_today, at_full_scale = _other_limits(sweep, limits)
     behind = _falling_behind(analyses.load, LARGEST_ZONE if loss else None)
-    failed = (f"Check {fault.name} failed, so its limits may be missing" for fault in sweep.faults)
+    failed_checks = (f"Check {fault.name} failed, so its limits may be missing" for fault in sweep.faults)
+    limited = [component for component in with_capacity if component.label in with_limit]
+    within_limits = [component for component in with_capacity if component.label not in with_limit]
+    partly_known = (component.label for component in limited if _is_load_partial(component, analyses))
+    distinct_flow_sets = {builder.flows.loading(component) for component in with_capacity}
+    measured_flows = set[str]().union(*distinct_flow_sets)
     return Headroom(
         to=to,
         limits=tuple(limit for limit in limits if not exceeds(limit.at, to)),
         disks=tuple(sorted(_filling_disks(analyses), key=lambda disk: disk.month)),
         missing=tuple(sweep.missing)[:10],
         loaded=bool(with_load),
-        measured=tuple(sorted(set[str]().union(*{builder.flows.loading(component) for component in with_capacity}))),
-        unknown=tuple(sorted(component.label for component in without_row if component not in assumed_rates)),
+        measured=tuple(sorted(measured_flows)),
+        unknown=tuple(sorted(component.label for component in without_capacity if component not in assumed_rates)),
         stopped=tuple(_stopped_by_a_zone(analyses)) if loss else (),
         after=loss,
-        partly_known=tuple(
-            sorted(
-                component.label
-                for component in with_capacity
-                if component.label in with_limit and _is_load_partial(component, analyses)
-            )
-        ),
+        partly_known=tuple(sorted(partly_known)),
         other_limits=(*exceeded_today, *at_full_scale),
         open=tuple(open_limits(opened, to, zone_loss=loss is not None)),
-        not_compared=(*failed, *uncounted, *not_compared(opened, to), *assumed_rates.values()),
+        not_compared=(*failed_checks, *uncounted_loads, *not_compared(opened, to), *assumed_rates.values()),
         assumed_loads=tuple(assumed_loads(opened)),
         behind=tuple(sorted((group for group in behind if group.at <= to), key=lambda group: group.at)),
         faults=sweep.faults,
         _at_full_scale=tuple(at_full_scale),
-        _autoscaled=tuple(
-            component.label
-            for component in with_load
-            if component.label in counted_at_max_replicas and _autoscales(component)
-        ),
-        _near_limit=()
-        if loss
-        else tuple(_near_limit((component for component in with_capacity if component.label not in with_limit), sweep)),
+        _autoscaled=_counted_at_max_replicas(with_load, limits),
+        _near_limit=() if loss else tuple(_near_limit(within_limits, sweep)),
     )
+
+
+def _counted_at_max_replicas(components: Iterable[Component], limits: Iterable[CapacityLimit]) -> tuple[str, ...]:
+    """Return the labels of the autoscaled components whose limit assumes their maximum replicas."""
+    # The capacity after a zone loss (LAW125) counts the replicas before autoscaling.
+    labels = {
+        limit.component for limit in limits if limit.resource in ("capacity", "consumers") and limit.code != "LAW125"
+    }
+    return tuple(component.label for component in components if component.label in labels and _autoscales(component))
 
 
 def _assumed_consumer_rates(components: Iterable[Component], load: Load) -> Iterator[tuple[Component, str]]:
@@ -273,18 +276,20 @@ def _other_limits(sweep: Sweep, limits: Iterable[CapacityLimit]) -> tuple[list[s
     for raised in (*sweep.other_limits, *pools_over_limit(sweep), *measured_lags(sweep)):
         text = f"{raised.finding.summary} ({raised.check.code})"
         server = server_out_of_connections(raised, sweep.today)
-        row = None if server is None else connections.get(server.label)
-        if row is not None and row.at < 1:
+        connection_row = None if server is None else connections.get(server.label)
+        table_shows_it_exceeded = connection_row is not None and connection_row.at < 1
+        if table_shows_it_exceeded:
             continue
         if server is not None and (when := when_pools_overflow(server, sweep.today)):
             at_full_scale.append(f"{when}, {text}")
-        elif row is None:
+        elif connection_row is None:
             today.append(text)
     return today, at_full_scale
 
 
 def _concerns_own(limit: CapacityLimit, analyses: Analyses) -> bool:
     """Return whether the limit is in one of the user's systems, or one of the user's flows loads it."""
+    # A label is `system/name`, or just the name if the user's system is the only one. `is_other` marks another team's.
     systems = (analyses.systems.get(label.partition("/")[0]) for label in (limit.component, *limit.flows))
     return any(system is None or not system.is_other for system in systems)
 
@@ -319,20 +324,26 @@ def _try_advice(limit: CapacityLimit, trials: OverrideTrials) -> CapacityLimit:
     """Test the limit's suggested value, and remove it if it can't be tested or causes an error."""
     system = limit.component.rpartition("/")[0]
     system_prefix = f"{system}:" if system else ""
-    harms = trials.harms(f"{system_prefix}{limit.field}={limit.enough}")
-    if harms is None:
+    new_findings = trials.harms(f"{system_prefix}{limit.field}={limit.enough}")
+    if new_findings is None:
         return replace(limit, enough="")
     ignored_paths: tuple[str, ...] = ()
-    if not limit.by_replicas:
+    advice_raises_limit = not limit.by_replicas  # otherwise it shrinks the pool of each replica
+    if advice_raises_limit:
         # After a limit is raised, an error in the same component is just its next bottleneck.
         section_and_name = split_route(limit.field)[:2]
         ignored_paths = (key_route(*section_and_name) + ".",)
-    harm = next(
-        (finding for finding in harms if finding.severity == ERROR and not finding.path.startswith(ignored_paths)), None
+    error = next(
+        (
+            finding
+            for finding in new_findings
+            if finding.severity == ERROR and not finding.path.startswith(ignored_paths)
+        ),
+        None,
     )
-    if harm is None:
+    if error is None:
         return limit
-    note = f"Changing only `{limit.field}` causes or worsens an error: {harm.summary or harm.message} ({harm.code})"
+    note = f"Changing only `{limit.field}` causes or worsens an error: {error.summary or error.message} ({error.code})"
     return replace(limit, enough="").with_note(note)
 
 

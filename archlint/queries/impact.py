@@ -11,7 +11,7 @@ from archlint.analysis.availability.domains import LabelParts, label_parts
 from archlint.analysis.cascades.cascade import Cascade, Loss, if_hanging
 from archlint.analysis.cascades.occupancy import FullPool
 from archlint.analysis.cascades.paths import SLIGHT
-from archlint.analysis.operations.outage_timeline import Timeline, timeline
+from archlint.analysis.operations.outage_timeline import Moment, Timeline, timeline
 from archlint.analysis.requests.paths import Entry
 from archlint.analysis.unhandled_messages import Unhandled, unhandled_in
 from archlint.analysis.values import Known
@@ -134,41 +134,38 @@ def impact(analyses: Analyses, loss: Loss, trials: OverrideTrials | None = None)
     return _impact_of_timeline(analyses, loss, timeline(analyses.outages, loss), trials)
 
 
-def _impact_of_timeline(analyses: Analyses, loss: Loss, course: Timeline, trials: OverrideTrials | None) -> Impact:
+def _impact_of_timeline(analyses: Analyses, loss: Loss, outage: Timeline, trials: OverrideTrials | None) -> Impact:
     """Return the impact of a loss from its computed timeline."""
-    cascade = course.lasting
+    cascade = outage.lasting
     if_calls_hang = if_hanging(analyses.outages, cascade)
     settled_states = _flow_states(analyses, cascade, if_calls_hang)
     moments = [
         (moment, settled_states if moment.end is cascade else _flow_states(analyses, moment.end, moment.end))
-        for moment in course.moments
+        for moment in outage.moments
     ]
-    before_intervention = [(moment, by_entry) for moment, by_entry in moments if moment.by != "person"]
-    by_entry = {
-        entry: overall_state(flow, [(moment, flows[entry]) for moment, flows in before_intervention], course.events)
-        for entry, flow in settled_states.items()
-    }
+    overall_states = _overall_states(settled_states, moments, outage)
+
     at_risk = any(flow.state == "at risk" or flow.risk for flow in settled_states.values())
-    unhandled = unhandled_in(analyses, course)
+    unhandled = unhandled_in(analyses, outage)
     stopped = [*loss.components, *(component for component, _ in loss.instances)]
     cause_by_component = dict(causes(analyses, cascade, settled_states))
-    to_restore = [*cause_by_component, *_awaited_components(cascade, by_entry.values())]
+    to_restore = [*cause_by_component, *_awaited_components(cascade, overall_states.values())]
     containment = tuple(containment_steps(analyses, cascade, if_calls_hang, trials, at_risk=at_risk))
-    steps = outage_steps(analyses, course, to_restore)
+    steps = outage_steps(analyses, outage, to_restore)
     recovery = [step_text(component, step, trials) for component in steps for step in steps[component]]
+
+    noticed_by_users = (entry for entry, flow in overall_states.items() if flow.state not in QUIET)
     contacts = owners(analyses, cascade)
     labels = _loss_labels(loss)
     return Impact(
         lost=tuple(map("".join, labels)),
         slow=loss.slow,
-        flows=_worst_first(by_entry.values()),
+        flows=_worst_first(overall_states.values()),
         failed=tuple(_secondary_failures(cascade)),
         call=tuple(contacts),
         first=_first_steps(to_restore, recovery, [*_pauses(cascade, unhandled), *containment]),
-        leave=tuple(
-            cold_caches(analyses, cascade, (entry for entry, flow in by_entry.items() if flow.state not in QUIET))
-        ),
-        notes=tuple(notes(analyses, course, unhandled)),
+        leave=tuple(cold_caches(analyses, cascade, noticed_by_users)),
+        notes=tuple(notes(analyses, outage, unhandled)),
         clients=tuple(_failing_clients(analyses, cascade)),
         timeline=tuple(replace(stage, flows=_worst_first(stage.flows)) for stage in stages(moments)),
         causes=tuple(cause_by_component.values()),
@@ -181,6 +178,17 @@ def _impact_of_timeline(analyses: Analyses, loss: Loss, course: Timeline, trials
         _containment=containment,
         _runbooks=tuple(component.label for component in steps if has_runbook(component)),
     )
+
+
+def _overall_states(
+    settled_states: dict[Entry, AffectedFlow], moments: list[tuple[Moment, dict[Entry, AffectedFlow]]], course: Timeline
+) -> dict[Entry, AffectedFlow]:
+    """Return each flow's state over the whole outage, up to the point where a person intervenes."""
+    before_intervention = [(moment, by_entry) for moment, by_entry in moments if moment.by != "person"]
+    return {
+        entry: overall_state(flow, [(moment, flows[entry]) for moment, flows in before_intervention], course.events)
+        for entry, flow in settled_states.items()
+    }
 
 
 def _pauses(end: Cascade, unhandled: list[Unhandled]) -> list[str]:
@@ -238,7 +246,10 @@ def _loss_labels(loss: Loss) -> tuple[LabelParts, ...]:
 
 
 def _secondary_failures(cascade: Cascade) -> Iterator[CascadingFailure]:
-    """Yield the components that the failure cascades to, by overload, a full pool, ejection or worker exhaustion."""
+    """Yield the components that the failure cascades to, by overload, a full pool, ejection or worker exhaustion.
+
+    Calls that hang have an infinite demand, which is reported as the whole capacity.
+    """
     for overload in cascade.overloaded.values():
         use = overload.final.use
         text = overload_text(overload)
@@ -252,7 +263,12 @@ def _secondary_failures(cascade: Cascade) -> Iterator[CascadingFailure]:
         )
     for ejection in cascade.ejected.values():
         yield CascadingFailure(
-            ejection.component.label, "ejection", ejection.late, 0.0, ejection.refused, ejection_text(ejection)
+            ejection.component.label,
+            "ejection",
+            demand=ejection.late,
+            capacity=0.0,
+            rejected=ejection.refused,
+            reason=ejection_text(ejection),
         )
     for shortage in cascade.out_of_slots.values():
         demand = shortage.slots if shortage.waiting == math.inf else shortage.waiting
@@ -282,13 +298,15 @@ def _failing_share_of_client(client: Client, analyses: Analyses, cascade: Cascad
     """Return the share of a client's requests that fail, weighting its calls by rate if all rates are known."""
     answers = cascade.answers
     rates = {call: rate.value for call in client.calls if isinstance(rate := analyses.load.of_call(call), Known)}
-    if len(rates) < max(2, len(client.calls)) or not sum(rates.values()):
+    can_weight = len(rates) >= 2 and len(rates) >= len(client.calls) and sum(rates.values()) != 0
+    if not can_weight:
         return answers.failing(client)
     success_shares = dict.fromkeys(rates, 1.0)
     for edge in client.outgoing:
         if edge.item not in success_shares or not edge.fails_requests:
             continue
         if providers := analyses.outages.losses.provider_components(edge):
-            success_shares[edge.item] *= 1 - answers.none_of(providers)
+            share_unanswered = answers.none_of(providers)
+            success_shares[edge.item] *= 1 - share_unanswered
     failing = sum(rate * (1 - success_shares[call]) for call, rate in rates.items())
     return min(failing / sum(rates.values()), answers.failing(client))

@@ -45,6 +45,8 @@ FAILING = ("down", "partly down")
 QUIET = ("late", "not known", "untouched")
 """States in which users are not known to notice anything yet."""
 
+_CallTarget: TypeAlias = tuple[Element | None, Component]
+"""A call or other dependency, and one component that serves it."""
 _Effect: TypeAlias = tuple[State, tuple[str, ...], str]
 """A state, the path to its cause, and the reason."""
 
@@ -72,15 +74,20 @@ class AffectedFlow:
 
     @property
     def failing_bound(self) -> float:
-        """Return the share to report: a lower bound if there is a `risk`, and otherwise an upper bound."""
+        """Return the failing share to report: the worst case, or the expected share if `risk` says why it may grow."""
         return self.failing if self.risk else self.at_most
 
     @property
     def budget_lasts(self) -> float | None:
-        """Return the seconds that the error budget lasts at the `failing_bound` failure rate, or None if unknown."""
-        if self.budget_gone is None or self.risk:
-            return self.budget_gone
-        return self.budget_gone * self.failing / self.at_most
+        """Return the seconds until the error budget is used up at the reported failure rate, or None if unknown."""
+        seconds_at_expected_rate = self.budget_gone
+        if seconds_at_expected_rate is None:
+            return None
+        # Reports show the worst-case failure rate, unless they show the expected one and name a risk of more.
+        if self.risk:
+            return seconds_at_expected_rate
+        worst_case_failing = self.at_most
+        return seconds_at_expected_rate * self.failing / worst_case_failing
 
 
 class FlowStates:
@@ -94,6 +101,7 @@ class FlowStates:
         losses = analyses.outages.losses
         answers = cascade.answers
         self._shortages = shortages(analyses, cascade)
+
         providers = losses.providers
         self._full_responses = answers
         # Non-degraded responses need their own failure rates only if a fallback or cache can hide a failure.
@@ -102,32 +110,36 @@ class FlowStates:
             self._full_responses = answers_after(
                 outages, cascade.loss, cascade.refused, fully=True, pools=cascade.full_pools
             )
+
         self._paths = FailingPaths(answers)
         self._paths_if_hanging = FailingPaths(waiting.answers)
-        self._paths_of_reduced = FailingPaths(self._full_responses)
+        self._degraded_paths = FailingPaths(self._full_responses)
+
         self._units = units_of(next(iter(analyses.systems.values())))
         self._unhandled = cache(partial(unhandled_after, analyses, answers))
         self._needed = Needed(losses.graph)
+
         self._doubts = components_in_doubt(analyses, cascade)
-        self._behind_doubts = Needed(losses.graph, among=self._doubts)
+        self._doubtful_needed = Needed(losses.graph, among=self._doubts)
         self._probed = _failing_probes(cascade)
-        self._behind_probes = Needed(losses.graph, among=self._probed)
+        self._probed_needed = Needed(losses.graph, among=self._probed)
+
         self._pools = {call.caller: pool for call, pool in cascade.full_pools.items()}
         down: list[Component | Domain] = [part for part, share in cascade.refused.items() if share >= 1]
         self._failing_range = partial(failing_between, outages, elements=[*down, *cascade.loss.domains], shared={})
         self._label = cache(attrgetter("label"))
 
     @cached_property
-    def _timely(self) -> Timely:
+    def _deadlines(self) -> Timely:
         """Return the analysis of which requests miss their deadlines at the end of the cascade."""
-        return self._timely_of(self._cascade)
+        return self._deadlines_after(self._cascade)
 
     @cached_property
-    def _timely_if_hanging(self) -> Timely:
+    def _deadlines_if_hanging(self) -> Timely:
         """Return the analysis of missed deadlines for the case that more calls hang."""
-        return self._timely_of(self._if_hanging)
+        return self._deadlines_after(self._if_hanging)
 
-    def _timely_of(self, end: Cascade) -> Timely:
+    def _deadlines_after(self, end: Cascade) -> Timely:
         """Return the analysis of which requests time out, for the entry points that a cascade affects."""
         callers = (entry for entry in entries(self._analyses) if start_of(entry)[0] in end.answers.callers)
         return Timely(self._analyses.outages, end, callers)
@@ -135,31 +147,30 @@ class FlowStates:
     @cached_property
     def _slow_paths(self) -> SlowPaths:
         """Return the finder of the paths on which requests wait longest."""
-        return SlowPaths(self._timely.delays)
+        return SlowPaths(self._deadlines.delays)
 
     def of(self, entry: Flow | Component) -> AffectedFlow:
         """Return the effect of the loss on a flow or entry: state, failing share, cause and use of error budget."""
-        answers = self._cascade.answers
+        any_responses = self._cascade.answers
         full_responses = self._full_responses
-        expired = self._timely.first.get(entry) if self._cascade.loss.slow else None
-        if expired is not None:  # requests that miss their deadline fail too
-            answers = self._timely.answers()
-            full_responses = self._timely.answers(fully=True)
-        failing = answers.failing(entry)
+        missed_deadline = self._deadlines.first.get(entry) if self._cascade.loss.slow else None
+        if missed_deadline is not None:  # requests that miss their deadline fail too
+            any_responses = self._deadlines.answers()
+            full_responses = self._deadlines.answers(fully=True)
+        failing = any_responses.failing(entry)
         failing_or_degraded = full_responses.failing(entry) if failing < 1 else 1.0
+
         failing_if_hanging, risk = self._risk(entry, failing)
         state, path, reason = self._state(entry, failing, failing_or_degraded, risk)
-        if expired is not None and failing > self._cascade.answers.failing(entry) + SLIGHT:
+        if missed_deadline is not None and failing > self._cascade.answers.failing(entry) + SLIGHT:
+            # Missed deadlines add failures, so report them as the cause.
             _, slow_path = self._slowest(entry)
             path = self._labels(slow_path)
-            reason = _timeout_text(expired)
+            reason = _timeout_text(missed_deadline)
+
         budget = allowance_of(entry) if isinstance(entry, Flow) else None
         rate = _peak_rate(self._analyses, entry)
-        at_most = failing
-        if SLIGHT < failing < 1 - SLIGHT:
-            at_most = max(failing, self._failing_range(entry).high)
-        if state in FAILING and self._cascade.loss.slow:
-            at_most = max(at_most, failing_if_hanging)
+        at_most = self._worst_case_failing(entry, state, failing, failing_if_hanging)
         risk_reason = ""
         if state in FAILING and risk is not None:
             _, _, risk_reason = risk
@@ -177,36 +188,52 @@ class FlowStates:
             risk=risk_reason,
         )
 
+    def _worst_case_failing(self, entry: Entry, state: State, failing: float, failing_if_hanging: float) -> float:
+        """Return the highest failing share, if partial failures hit different requests and slow calls hang."""
+        at_most = failing
+        if SLIGHT < failing < 1 - SLIGHT:
+            at_most = max(failing, self._failing_range(entry).high)
+        if state in FAILING and self._cascade.loss.slow:
+            at_most = max(at_most, failing_if_hanging)
+        return at_most
+
     def _risk(self, entry: Entry, failing: float) -> tuple[float, _Effect | None]:
         """Return the share of requests that fail if every call that may hang does, and the "at risk" effect.
 
         Return (`failing`, None) if no more requests fail in that case.
         """
-        waiting = self._if_hanging
-        if waiting is self._cascade:
+        if_hanging = self._if_hanging
+        if if_hanging is self._cascade:
             return failing, None
-        condition = "without a timeout" if waiting.unstated else "if they hang"
-        worst = waiting.answers.failing(entry)
+        lacks_timeouts = if_hanging.unstated
+        condition = "without a timeout" if lacks_timeouts else "if they hang"
+        worst = if_hanging.answers.failing(entry)
         if worst > failing + SLIGHT:
             path = self._paths_if_hanging.of(entry)
-            shortage = next(filter(None, map(waiting.out_of_slots.get, path)), None)
-            pool = next((full for call, full in waiting.full_pools.items() if call.caller in path), None)
-            if shortage:
-                why = self._worker_shortage_reason(shortage, waiting)
-            elif pool:
-                why = pool_text(pool)
-            else:
-                why = "more requests fail"
+            why = self._reason_if_hanging(path)
             return worst, ("at risk", self._labels(path), f"{condition}, {why}")
-        expired = self._timely_if_hanging.first.get(entry) if waiting.unstated else None
-        if expired is not None:
-            worst = self._timely_if_hanging.answers().failing(entry)
+
+        # Even if nothing runs out, a call without a timeout can make requests miss a deadline upstream.
+        missed_deadline = self._deadlines_if_hanging.first.get(entry) if lacks_timeouts else None
+        if missed_deadline is not None:
+            worst = self._deadlines_if_hanging.answers().failing(entry)
             if worst > failing + SLIGHT:
                 _, path = self._slowest(entry)
-                return worst, ("at risk", self._labels(path), f"{condition}, {_timeout_text(expired)}")
+                return worst, ("at risk", self._labels(path), f"{condition}, {_timeout_text(missed_deadline)}")
         return failing, None
 
-    def _state(self, entry: Flow | Component, failing: float, reduced: float, risk: _Effect | None) -> _Effect:
+    def _reason_if_hanging(self, path: list[Component]) -> str:
+        """Return what runs out along a path if calls hang: workers, or else the connections of a pool."""
+        cascade = self._if_hanging
+        for component in path:
+            if shortage := cascade.out_of_slots.get(component):
+                return self._worker_shortage_reason(shortage, cascade)
+        for call, pool in cascade.full_pools.items():
+            if call.caller in path:
+                return pool_text(pool)
+        return "more requests fail"
+
+    def _state(self, entry: Flow | Component, failing: float, degraded: float, risk: _Effect | None) -> _Effect:
         """Return the worst state that applies to an entry, with the path to its cause and the reason."""
         if failing > SLIGHT:
             path = self._paths.of(entry)
@@ -214,18 +241,23 @@ class FlowStates:
             return state, self._labels(_extend_to_cause(path, self._cascade)), self._failure_reason(path)
         if risk is not None:
             return risk
-        probed_services = self._behind_probes.by([entry]) if self._probed else None
-        if probed_services:
-            service = min(probed_services, key=self._label)
-            dependency = self._probed[service]
-            why = f"if the deep health check of '{service.label}' calls '{dependency.label}', every instance fails it"
-            return "at risk", self._labels([service, dependency]), why
+        if probe_risk := self._health_check_risk(entry):
+            return probe_risk
         shortage = self._shortage(entry) if self._shortages else None
-        if shortage is not None and shortage[0] == "at risk":
-            return shortage
-        if reduced > SLIGHT:
-            labels = self._labels(self._paths_of_reduced.of(entry))
+        if shortage is not None:
+            shortage_state, _, _ = shortage
+            if shortage_state == "at risk":
+                return shortage
+        if degraded > SLIGHT:
+            labels = self._labels(self._degraded_paths.of(entry))
             return "degraded", labels, f"failures in '{labels[-1]}' degrade responses"
+        if slowdown := self._slowdown(entry):
+            return slowdown
+        messages = self._message_effects.get(entry) or self._background_effects.get(entry)
+        return messages or shortage or self._without_messages(entry) or self._untouched_or_unknown(entry)
+
+    def _slowdown(self, entry: Entry) -> _Effect | None:
+        """Return "slower" if the entry's requests wait for a hanging component or go to an alternative; else None."""
         if self._cascade.loss.slow:
             seconds, path = self._slowest(entry)
             if len(path) > 1 and self._cascade.answers.is_down(path[-1]):
@@ -234,8 +266,17 @@ class FlowStates:
         if entry in self._substitutes:
             lost, instead = self._substitutes[entry]
             return "slower", (lost.label, instead.label), f"requests go to '{instead.label}' instead"
-        messages = self._message_effects.get(entry) or self._background_effects.get(entry)
-        return messages or shortage or self._without_messages(entry) or self._untouched_or_unknown(entry)
+        return None
+
+    def _health_check_risk(self, entry: Entry) -> _Effect | None:
+        """Return "at risk" if the entry needs a service whose deep health check may call a failing dependency."""
+        probed_services = self._probed_needed.by([entry]) if self._probed else None
+        if probed_services:
+            service = min(probed_services, key=self._label)
+            dependency = self._probed[service]
+            why = f"if the deep health check of '{service.label}' calls '{dependency.label}', every instance fails it"
+            return "at risk", self._labels([service, dependency]), why
+        return None
 
     def _without_messages(self, entry: Entry) -> _Effect | None:
         """Return "late" for a service that is an entry itself, and consumes a topic which is down; else None."""
@@ -249,7 +290,7 @@ class FlowStates:
 
     def _untouched_or_unknown(self, entry: Entry) -> _Effect:
         """Return "untouched", or "not known" if the entry uses a component that may not cope with the loss."""
-        in_doubt = self._behind_doubts.by([entry]) if self._doubts else set()
+        in_doubt = self._doubtful_needed.by([entry]) if self._doubts else set()
         in_doubt.update([network for network in getattr(entry, "through", ()) if network in self._doubts])
         if not in_doubt:
             return "untouched", (), ""
@@ -278,21 +319,7 @@ class FlowStates:
     @cached_property
     def _substitutes(self) -> dict[Element | None, tuple[Component, Component]]:
         """Return for each entry the nearest failing component that has an alternative, and that alternative."""
-        losses = self._analyses.outages.losses
-        answers = self._cascade.answers
-        followed_calls: set[tuple[Element | None, Component]] = set()
-        replaced: dict[tuple[Element | None, Component], tuple[Component, Component]] = {}
-        for edge in (edge for component in answers.touched for edge in component.outgoing):
-            providers = losses.provider_components(edge, fully=True)
-            lost = next((part for part in edge.served_by if part in providers and answers.failing(part) > SLIGHT), None)
-            alternatives = [provider for provider in providers if provider is not lost]
-            if lost is None or not alternatives:
-                followed_calls.update((edge.item, provider) for provider in providers)
-            else:
-                replacement = next(
-                    (other for other in alternatives if answers.failing(other) < 1 - SLIGHT), alternatives[0]
-                )
-                replaced[edge.item, edge.targets[0]] = lost, replacement
+        followed_calls, replaced = self._calls_by_replacement()
         by_entry: dict[Element | None, tuple[Component, Component]] = {}
         followed_calls.update(replaced)
         # Walk from the entries, nearest step first, to find which of them reach a replaced call.
@@ -304,8 +331,27 @@ class FlowStates:
                     by_entry.setdefault(entry, substitute)
         return by_entry
 
+    def _calls_by_replacement(self) -> tuple[set[_CallTarget], dict[_CallTarget, tuple[Component, Component]]]:
+        """Return the affected calls that keep their target, and the others with (failing target, its replacement)."""
+        losses = self._analyses.outages.losses
+        answers = self._cascade.answers
+        unchanged: set[_CallTarget] = set()
+        replaced: dict[_CallTarget, tuple[Component, Component]] = {}
+        for edge in (edge for component in answers.touched for edge in component.outgoing):
+            providers = losses.provider_components(edge, fully=True)
+            lost = next((part for part in edge.served_by if part in providers and answers.failing(part) > SLIGHT), None)
+            alternatives = [provider for provider in providers if provider is not lost]
+            if lost is None or not alternatives:
+                unchanged.update((edge.item, provider) for provider in providers)
+            else:
+                replacement = next(
+                    (other for other in alternatives if answers.failing(other) < 1 - SLIGHT), alternatives[0]
+                )
+                replaced[edge.item, edge.targets[0]] = lost, replacement
+        return unchanged, replaced
+
     @cached_property
-    def _work(self) -> list[tuple[Step, int]]:
+    def _steps_with_entry_masks(self) -> list[tuple[Step, int]]:
         """Return each step that any entry point triggers, nearest first, with a bitmask of those entry points."""
         return list(self._units.walk(starts_of(entries(self._analyses)), lambda step: step.kind != "fallback"))
 
@@ -313,11 +359,11 @@ class FlowStates:
     def _short_elements(self) -> dict[Element | None, list[Element]]:
         """Return for each entry the calls, consumers and components with a resource shortage, nearest first."""
         by_entry: dict[Element | None, list[Element]] = {}
-        for step, origins in self._work:
+        for step, entry_mask in self._steps_with_entry_masks:
             elements = (step.item,) if isinstance(step.item, Consume) else (step.item, step.end.component)
             for element in elements:
                 if element is not None and element in self._shortages:
-                    for entry in self._units.origins.named(origins):
+                    for entry in self._units.origins.named(entry_mask):
                         by_entry.setdefault(entry, []).append(element)
         return by_entry
 
@@ -326,19 +372,21 @@ class FlowStates:
         """Return for each entry the nearest effect on its messages: they are dropped, or they wait."""
         answers = self._cascade.answers
         effects: dict[Element | None, _Effect] = {}
-        decided = 0  # a bitmask of the entries that already have an effect, like `origins`
-        for step, origins in self._work:
-            if not origins & ~decided:
+        # Sets of entries are bitmasks: `named` lists the entries in a mask, and `of` gives the bit of an entry.
+        entry_bits = self._units.origins
+        decided = 0
+        for step, reaching in self._steps_with_entry_masks:
+            if not reaching & ~decided:
                 continue
             for (state, path, reason), consume in self._effects_on(step):
-                for entry in self._units.origins.named(origins & ~decided):
+                for entry in entry_bits.named(reaching & ~decided):
                     flow = entry if isinstance(entry, Flow) else None
-                    # Further on, `in` may keep the messages of a flow away from what is lost.
+                    # The consumer may only call the lost component for other flows' messages.
                     if consume and flow and answers.failing_messages(consume, flow) <= SLIGHT:
                         continue
-                    onward = self._paths.below(answers.message_root(consume, flow)) if consume else ()
-                    effects[entry] = state, path + self._labels(onward), reason
-                    decided |= self._units.origins.of(entry)
+                    path_to_cause = self._paths.below(answers.message_root(consume, flow)) if consume else ()
+                    effects[entry] = state, path + self._labels(path_to_cause), reason
+                    decided |= entry_bits.of(entry)
         return effects
 
     @cached_property
@@ -346,7 +394,7 @@ class FlowStates:
         """Return for each entry the nearest asynchronous call or saga step that fails."""
         effects: dict[Element | None, _Effect] = {}
         # `origins` is a bitmask of the entries that reach the step.
-        for step, origins in self._work:
+        for step, origins in self._steps_with_entry_masks:
             target = step.end.component
             if target not in self._cascade.answers.touched or not is_background_work(step):
                 continue
@@ -395,9 +443,11 @@ class FlowStates:
 
     def _slowest(self, entry: Entry) -> tuple[float, list[Component]]:
         """Return the longest wait of a request in seconds, and the path to the component that it waits for."""
-        start = start_of(entry)[0]
-        delays = self._timely.of_entry.get(entry)
-        return (0.0, [start]) if delays is None else (max(delays.wait(start)), self._slow_paths.of(entry, delays))
+        start, _ = start_of(entry)
+        delays = self._deadlines.of_entry.get(entry)
+        if delays is None:
+            return 0.0, [start]
+        return max(delays.wait(start)), self._slow_paths.of(entry, delays)
 
     def _failure_reason(self, path: list[Component]) -> str:
         """Return why the last component of a path fails: overload, no workers, ejection, a full pool or the loss."""
@@ -416,9 +466,11 @@ class FlowStates:
     @staticmethod
     def _worker_shortage_reason(shortage: OutOfSlots, end: Cascade) -> str:
         """Return why a service has no free workers. Name the pooler if calls to a healthy store wait there."""
-        healthy = (call for call in shortage.calls if not any(map(end.answers.is_down, call.targets)))
-        pooler = next(filter(None, map(end.full_servers.get, healthy)), None)
-        return worker_shortage_text(shortage) if pooler is None else pool_text(pooler)
+        for call in shortage.calls:
+            is_target_healthy = not any(map(end.answers.is_down, call.targets))
+            if is_target_healthy and call in end.full_servers:
+                return pool_text(end.full_servers[call])
+        return worker_shortage_text(shortage)
 
     def _labels(self, path: Iterable[Component]) -> tuple[str, ...]:
         return tuple(map(self._label, path))

@@ -30,7 +30,9 @@ def _time_text(deadline: Deadline) -> str:
     time = f"After {show(deadline.after, 's')}" if deadline.after else "Immediately"
     if deadline.limit in ("length", "size"):
         return f"{time} at peak ({amount})"
-    return f"{time} ({amount})" if amount and deadline.after and deadline.limit == "deliveries" else time
+    if deadline.limit == "deliveries" and amount and deadline.after:
+        return f"{time} ({amount})"
+    return time
 
 
 def _fate_text(messages: Unhandled, deadline: Deadline) -> str:

@@ -34,7 +34,7 @@ from archlint.analysis.load.instances import instances_field, states_only_machin
 from archlint.analysis.load.rates.known_load import with_defaults
 from archlint.analysis.load.rates.offered_load import load_fields
 from archlint.analysis.operations.buffers import buffer_of
-from archlint.analysis.operations.outage_timeline import Timeline
+from archlint.analysis.operations.outage_timeline import Event, Timeline
 from archlint.analysis.replication.elections import voters_assumption
 from archlint.analysis.replication.failover import has_two_failovers, spreads_itself
 from archlint.analysis.replication.recovery import WITHIN_REGION
@@ -105,6 +105,11 @@ def notes(analyses: Analyses, course: Timeline, unhandled: Sequence[Unhandled]) 
     yield from _time_limit_notes(analyses, end)
     if end.answers.is_sampled:
         yield f"Percentages are estimated from {SAMPLES:,} sampled requests, because many calls have a `share`"
+    yield from _declared_availability_notes(analyses, end)
+
+
+def _declared_availability_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
+    """Yield a note for each component that runs in a lost failure domain, but declares its availability in `own`."""
     losses = analyses.outages.losses
     lost = end.loss.domains
     if not lost:
@@ -138,25 +143,28 @@ def _voter_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
         assumption = voters_assumption(cluster)
         if not assumption:
             continue
-        if not any(share.whole for domain, share in losses.shares(cluster).items() if domain in loss.domains):
+        shares_by_domain = losses.shares(cluster)
+        loses_all_nodes = any(share.whole for domain, share in shares_by_domain.items() if domain in loss.domains)
+        if not loses_all_nodes:
             yield f"Assumes {assumption}"
 
 
 def _overload_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
     """Yield notes on components that were overloaded before retries or the cascade, and on loads without retries."""
     attempts = analyses.outages.amplification.of_errors
-    names = [
+    without_retries = [
         component.label
         for component, overload in end.overloaded.items()
         if not overload.final.includes_retries and any(attempts(call) > 1 for call in component.incoming_calls)
     ]
     for overload in end.overloaded.values():
+        # `later` is the same overload at the end of the cascade, if retries or other failures have changed its load.
         if overload.later and not overload.includes_retries:
             when = "before any retry" if overload.later.includes_retries else "before the failure spreads"
             usage = f"{_load_text(overload.use)} against {_capacity_text(overload.use)}"
             yield f"'{overload.component.label}' is overloaded {when}, with {usage}"
-    if names:
-        yield f"The load on {listed_names(names, most=3)} excludes the retries that follow the overload"
+    if without_retries:
+        yield f"The load on {listed_names(without_retries, most=3)} excludes the retries that follow the overload"
 
 
 def overload_text(overload: Overloaded) -> str:
@@ -164,8 +172,9 @@ def overload_text(overload: Overloaded) -> str:
     use = overload.final.use
     load = _load_text(use)
     before = show(overload.before, "/s")
-    # With reads and writes, `before` may be of the other kind.
-    if not use.taken and 0 < overload.before < use.load and before != load:
+    # For a store with both reads and writes, the earlier load may count the other kind, so it isn't comparable.
+    has_reads_and_writes = bool(use.taken)
+    if not has_reads_and_writes and 0 < overload.before < use.load and before != load:
         load += f" (up from {before})"
     if overload.final.includes_retries:
         load += ", including retries,"
@@ -173,16 +182,19 @@ def overload_text(overload: Overloaded) -> str:
 
 
 def _load_text(use: Use) -> str:
-    return show(use.load, "/s") + (f" of {use.kind}" if use.taken else "")
+    rate = show(use.load, "/s")
+    has_reads_and_writes = bool(use.taken)
+    return f"{rate} of {use.kind}" if has_reads_and_writes else rate
 
 
 def _capacity_text(use: Use) -> str:
-    return show(use.capacity, "/s") + (" alongside its other load" if use.taken else "")
+    rate = show(use.capacity, "/s")
+    is_shared = bool(use.taken)
+    return f"{rate} alongside its other load" if is_shared else rate
 
 
 def components_in_doubt(analyses: Analyses, end: Cascade) -> dict[Component, OutageDoubt]:
     """Return the components that the loss may overload or stop, where a missing field leaves that open."""
-    outages = analyses.outages
     doubts = dict[Component, OutageDoubt]()
     for call in _waiting_calls(analyses, end):
         if (missing := _missing_for_workers(analyses, call)) is not None:
@@ -192,7 +204,16 @@ def components_in_doubt(analyses: Analyses, end: Cascade) -> dict[Component, Out
     doubts.update(_survival_doubts(analyses, end))
     doubts.update(_pooler_doubts(analyses, end))
     doubts.update(_balancer_doubts(analyses, end))
+    # A possible overload only counts for a component without any of the doubts above.
     doubts = dict(_estimated_overloads(analyses, end)) | doubts
+    for component, doubt in _capacity_doubts(analyses, end):
+        doubts.setdefault(component, doubt)
+    return doubts
+
+
+def _capacity_doubts(analyses: Analyses, end: Cascade) -> Iterator[tuple[Component, OutageDoubt]]:
+    """Yield the components that serve requests under extra strain, but whose load or capacity isn't set."""
+    outages = analyses.outages
     with_unknown_load = unknown_loads(outages, end)
     for component in strained(outages, end):
         field = None
@@ -201,10 +222,7 @@ def components_in_doubt(analyses: Analyses, end: Cascade) -> dict[Component, Out
         elif not has_capacity(component):
             field = _CAPACITY.get(component.kind)
         if field is not None and not (isinstance(component, Service) and analyses.load.only_consumes(component)):
-            doubts.setdefault(
-                component, OutageDoubt(f"'{component.label}' may be overloaded", route_of(component, field))
-            )
-    return doubts
+            yield component, OutageDoubt(f"'{component.label}' may be overloaded", route_of(component, field))
 
 
 def _estimated_overloads(analyses: Analyses, end: Cascade) -> Iterator[tuple[Component, OutageDoubt]]:
@@ -230,15 +248,7 @@ def _balancer_doubts(analyses: Analyses, end: Cascade) -> Iterator[tuple[Compone
     outages = analyses.outages
     loss = end.loss
     if loss.slow:
-        contention = Contention(outages, loss, end.answers, end.refused)
-        for network, usage in contention.networks(hanging_in(outages, end), limited=False).items():
-            if (
-                usage.waiting > FEW_WAITING
-                and stated(network.spec, "nodes")
-                and (is_proxy(network) or as_balancer(network))
-            ):
-                doubt = f"slow requests may hold every connection of '{network.label}'"
-                yield network, OutageDoubt(doubt, route_of(network, "connections.max"), _WORKERS_QUESTION)
+        yield from _proxy_connection_doubts(analyses, end)
         return
     partly_down = [component for component, _, _ in partly_lost(outages, loss)]
     for service in (*dict(loss.instances), *partly_down):
@@ -248,6 +258,21 @@ def _balancer_doubts(analyses: Analyses, end: Cascade) -> Iterator[tuple[Compone
             if balancer and not balancer.is_known:
                 doubt = f"'{balancer.network.label}' may send requests to a dead instance"
                 yield service, OutageDoubt(doubt, route_of(balancer.network, "retries"), "where requests are routed")
+
+
+def _proxy_connection_doubts(analyses: Analyses, end: Cascade) -> Iterator[tuple[Component, OutageDoubt]]:
+    """Yield the proxies and load balancers that have declared nodes and many waiting requests, but no known limit."""
+    outages = analyses.outages
+    loss = end.loss
+    contention = Contention(outages, loss, end.answers, end.refused)
+    for network, usage in contention.networks(hanging_in(outages, end), limited=False).items():
+        if (
+            usage.waiting > FEW_WAITING
+            and stated(network.spec, "nodes")
+            and (is_proxy(network) or as_balancer(network))
+        ):
+            doubt = f"slow requests may hold every connection of '{network.label}'"
+            yield network, OutageDoubt(doubt, route_of(network, "connections.max"), _WORKERS_QUESTION)
 
 
 def _pooler_doubts(analyses: Analyses, end: Cascade) -> Iterator[tuple[Component, OutageDoubt]]:
@@ -291,35 +316,29 @@ def _survival_doubts(analyses: Analyses, end: Cascade) -> Iterator[tuple[Compone
     losses = analyses.outages.losses
     loss = end.loss
     loses_zone_or_region = any(domain.kind in ("zone", "region") for domain in loss.domains)
+    yield from _guest_doubts(analyses, end)
+    candidates = losses.components if loss.domains else dict(loss.instances)
+    for component in candidates:
+        is_placed_by_team = is_own(component) and not spreads_itself(component) and component.host is component
+        if not is_placed_by_team or end.answers.is_down(component):
+            continue
+        redundancy = losses.redundancy(component)
+        is_hit = not loss.domains or loses_instances(analyses.outages, loss, component)
+        if loses_zone_or_region and not places_known(component) and not isinstance(component, Network):
+            field = route_of(component, "zones")
+            yield component, OutageDoubt(f"'{component.label}' doesn't set `zones`", field, _SURVIVAL_QUESTION)
+        elif isinstance(component, Datastore | Cache) and isinstance(redundancy, Unknown) and is_hit:
+            field = route_of(component, redundancy.fields[0])
+            yield component, OutageDoubt(f"'{component.label}' loses a node", field, _SURVIVAL_QUESTION)
+
+
+def _guest_doubts(analyses: Analyses, end: Cascade) -> Iterator[tuple[Component, OutageDoubt]]:
+    """Yield the services and datastores with an unknown instance count that run on a host which loses instances."""
+    loss = end.loss
     for guest in (guest for host, _ in loss.instances for guest in guests_of(host)):
         if isinstance(guest, Service | Datastore) and not isinstance(analyses.capacity.most_at_peak(guest), Known):
             field = route_of(guest, instances_field(guest))
             yield guest, OutageDoubt(f"'{guest.label}' may lose instances", field, _SURVIVAL_QUESTION)
-    candidates = losses.components if loss.domains else dict(loss.instances)
-    for component in candidates:
-        if (
-            not is_own(component)
-            or spreads_itself(component)
-            or component.host is not component
-            or end.answers.is_down(component)
-        ):
-            continue
-        size = losses.redundancy(component)
-        is_hit = not loss.domains or loses_instances(analyses.outages, loss, component)
-        if loses_zone_or_region and not places_known(component) and not isinstance(component, Network):
-            yield (
-                component,
-                OutageDoubt(
-                    f"'{component.label}' doesn't set `zones`", route_of(component, "zones"), _SURVIVAL_QUESTION
-                ),
-            )
-        elif isinstance(component, Datastore | Cache) and isinstance(size, Unknown) and is_hit:
-            yield (
-                component,
-                OutageDoubt(
-                    f"'{component.label}' loses a node", route_of(component, size.fields[0]), _SURVIVAL_QUESTION
-                ),
-            )
 
 
 def _waiting_calls(analyses: Analyses, end: Cascade) -> Iterator[Call]:
@@ -343,31 +362,41 @@ def _missing_for_workers(analyses: Analyses, call: Call) -> str | None:
 
 def _missing_for_rate(analyses: Analyses, call: Call) -> str:
     """Return the field to set so that the rate of a call is known."""
-    is_known = isinstance(call.caller, Job) or isinstance(analyses.load.requests(call.caller), Known)
-    return route_of(call, "rate") if is_known else route_of(call.caller, "load.peak")
+    # A call's rate follows from its caller's load. If that is known, or the caller is a job, it needs its own `rate`.
+    if isinstance(call.caller, Job) or isinstance(analyses.load.requests(call.caller), Known):
+        return route_of(call, "rate")
+    return route_of(call.caller, "load.peak")
 
 
 def _recovery_notes(course: Timeline) -> Iterator[str]:
     """Yield notes on failovers and removals of instances whose outcome or time is not certain."""
-    primaries = []
+    with_unknown_primary = []
     for event in course.events:
         part = event.component
-        name = f"'{event.component.label}'"
-        if event.kind == "failover" and event.automatic is None:
-            yield f"To see whether {name} recovers automatically, set `{route_of(part, 'failover.automatic')}`"
-        elif event.kind == "failover" and not event.automatic and stated(part.spec, "failover.automatic"):
-            why = "its controller is down" if works(stated(part.spec, "failover")) else "its last test failed"
-            yield f"Assumes {name} doesn't fail over automatically, because {why}"
-        elif event.kind == "failover" and event.seconds is None and stated(part.spec, "failover") != NONE:
-            field = WITHIN_REGION if event.automatic and has_two_failovers(part) else "failover.time"
-            yield f"To see how long {name} takes to fail over, set `{route_of(part, field)}`"
-        elif event.kind == "removal" and not event.automatic:
-            yield f"No `health_check` is declared that takes a failed {name} instance out of rotation"
-        if event.kind == "failover" and not failover_targets(part) and not stated(part.spec, "primary"):
-            primaries.append(part.label)
-    if primaries:
-        loses = "lose their primaries" if len(primaries) > 1 else "loses its primary"
-        yield f"Assumes the worst case: {listed_names(primaries, most=10)} {loses}"
+        if event.kind == "removal" and not event.automatic:
+            yield f"No `health_check` is declared that takes a failed '{part.label}' instance out of rotation"
+        elif event.kind == "failover":
+            yield from _failover_notes(event)
+            fails_over_to_own_node = not failover_targets(part)
+            if fails_over_to_own_node and not stated(part.spec, "primary"):
+                with_unknown_primary.append(part.label)
+    if with_unknown_primary:
+        loses = "lose their primaries" if len(with_unknown_primary) > 1 else "loses its primary"
+        yield f"Assumes the worst case: {listed_names(with_unknown_primary, most=10)} {loses}"
+
+
+def _failover_notes(event: Event) -> Iterator[str]:
+    """Yield a note if a failover's mode or duration isn't set, or if an automatic one is assumed not to work."""
+    part = event.component
+    name = f"'{part.label}'"
+    if event.automatic is None:
+        yield f"To see whether {name} recovers automatically, set `{route_of(part, 'failover.automatic')}`"
+    elif not event.automatic and stated(part.spec, "failover.automatic"):
+        why = "its controller is down" if works(stated(part.spec, "failover")) else "its last test failed"
+        yield f"Assumes {name} doesn't fail over automatically, because {why}"
+    elif event.seconds is None and stated(part.spec, "failover") != NONE:
+        field = WITHIN_REGION if event.automatic and has_two_failovers(part) else "failover.time"
+        yield f"To see how long {name} takes to fail over, set `{route_of(part, field)}`"
 
 
 def _guest_notes(end: Cascade) -> Iterator[str]:
@@ -438,17 +467,21 @@ def _backlog_notes(unhandled: Iterable[Unhandled]) -> Iterator[str]:
 
 
 def _publisher_notes(end: Cascade, unhandled: Iterable[Unhandled]) -> Iterator[str]:
-    """Yield the failing publishers of a backlog. A manifest doesn't say whether a request publishes before it fails."""
-    topics = {messages.topic for messages in unhandled if messages.rate and messages.waiting}
-    names = [
+    """Yield a note that a backlog may be smaller than computed, because some of its publishers fail too.
+
+    A manifest doesn't say whether a request publishes before it fails.
+    """
+    backlogged_topics = {messages.topic for messages in unhandled if messages.rate and messages.waiting}
+    failing_publishers = [
         caller.label
         for caller in end.answers.touched
         if isinstance(caller, Caller)
-        and any(publish.topic and publish.topic.label in topics for publish in caller.publishes)
+        and any(publish.topic and publish.topic.label in backlogged_topics for publish in caller.publishes)
         and end.answers.failing(caller) > SLIGHT
     ]
-    if names:
-        yield f"The backlog is an upper bound, because failures in {listed_names(names, most=3)} may stop new messages"
+    if failing_publishers:
+        names = listed_names(failing_publishers, most=3)
+        yield f"The backlog is an upper bound, because failures in {names} may stop new messages"
 
 
 def _repeated_call_notes(end: Cascade) -> Iterator[str]:
@@ -494,6 +527,7 @@ def _missing_field_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
             fields.setdefault(_WORKERS_QUESTION, []).append(route_of(call, "timeout"))
     for doubt in components_in_doubt(analyses, end).values():
         fields.setdefault(doubt.question, []).append(doubt.field)
-    if shares := [field for _, shortage in assumed_shortages(analyses, end) for field in shortage.missing]:
-        fields["whether the remaining consumers keep up"] = list(dict.fromkeys(shares))
+    publisher_fields = [field for _, shortage in assumed_shortages(analyses, end) for field in shortage.missing]
+    if publisher_fields:
+        fields["whether the remaining consumers keep up"] = list(dict.fromkeys(publisher_fields))
     return (f"To see {question}, set {listed_fields(names[:2])}" for question, names in fields.items())

@@ -28,9 +28,11 @@ def shortages(analyses: Analyses, end: Cascade) -> dict[Element, Shortage]:
     """Return the worst shortage of each element after a cascade, at the declared or the assumed load."""
     declared = shortages_in(analyses.outages, end, analyses.latencies, analyses.load)
     fullest_last = sorted((usage for _, usage in declared), key=lambda usage: usage.used)
-    proven = {
-        part: Shortage(_usage_text(usage)) for usage in fullest_last for part in usage.consumes or (usage.element,)
-    }
+    proven: dict[Element, Shortage] = {}
+    for usage in fullest_last:  # the fullest resource of an element overwrites the others
+        affected = usage.consumes or (usage.element,)
+        for element in affected:
+            proven[element] = Shortage(_usage_text(usage))
     return proven | dict(assumed_shortages(analyses, end))
 
 

@@ -46,19 +46,24 @@ class Cause:
 
 def stages(moments: Sequence[tuple[Moment, FlowsByEntry]]) -> tuple[Stage, ...]:
     """Return the stages of an outage in which flows change, or none if no flow changes after the start."""
-    (_, before) = moments[0]
-    later = []
-    now = Stage("now", 0.0, (), tuple(flow for flow in before.values() if flow.state != "untouched"))
+    (_, previous_flows) = moments[0]
+    later_stages = []
+    now = Stage(
+        by="now",
+        after=0.0,
+        events=(),
+        flows=tuple(flow for flow in previous_flows.values() if flow.state != "untouched"),
+    )
     pending_events: tuple[Event, ...] = ()  # automatic events that only take effect with later ones
     for moment, flows in moments[1:]:
         is_automatic = moment.by == "automatic"
-        if changed := tuple(flow for entry, flow in flows.items() if _differs(flow, before[entry])):
+        if changed := tuple(flow for entry, flow in flows.items() if _differs(flow, previous_flows[entry])):
             merged = replace(moment, events=(*pending_events, *moment.events)) if is_automatic else moment
-            later.append(Stage(merged.by, merged.after, tuple(_timed_events(merged)), changed))
+            later_stages.append(Stage(merged.by, merged.after, tuple(_timed_events(merged)), changed))
         elif is_automatic:
             pending_events = moment.events
-        before = flows
-    return (now, *later) if later else ()
+        previous_flows = flows
+    return (now, *later_stages) if later_stages else ()
 
 
 def _differs(after: AffectedFlow, before: AffectedFlow) -> bool:
@@ -97,20 +102,30 @@ def _event_text(event: Event) -> str:
 def overall_state(
     lasting: AffectedFlow, moments: Sequence[tuple[Moment, AffectedFlow]], events: list[Event]
 ) -> AffectedFlow:
-    """Return a flow's state over the whole outage, including failures before or after its `lasting` state."""
+    """Return a flow's state over the whole outage, including failures before or after its `lasting` state.
+
+    `lasting` is its state once all automatic recovery is done, and `moments` has its state at each point in time.
+    """
     (start, at_first) = moments[0]
     (_, at_last) = moments[-1]
     failures = ((moment, flow) for moment, flow in moments if flow.state in FAILING)
     moment, first_failure = next(failures, (start, None))
-    if first_failure is None and lasting.state in QUIET:
-        # `STATES` is ordered from worst to best.
-        return min(lasting, at_first, key=lambda flow: STATES.index(flow.state))
-    if first_failure is None or lasting.state in (*FAILING, "at risk"):
+    if first_failure is None:
+        is_unnoticed_in_the_end = lasting.state in QUIET
+        if is_unnoticed_in_the_end:
+            # `STATES` is ordered from worst to best.
+            return min(lasting, at_first, key=lambda flow: STATES.index(flow.state))
         return lasting
-    if moment is not start and at_last.state in FAILING:
+    if lasting.state in (*FAILING, "at risk"):
+        return lasting
+
+    fails_only_later = moment is not start and at_last.state in FAILING
+    if fails_only_later:
         time = "at first" if moment.after is None else f"for {show(moment.after, 's')}"
         reason = f"it works {time}, until {listed(list(map(_event_text, moment.events)), most=2)}"
         return replace(lasting, state="at risk", path=first_failure.path, reason=reason)
+
+    # The failure is temporary, unless it is unknown whether a recovery on its path is automatic.
     may_not_recover = [
         event.component.label
         for event in events
@@ -130,12 +145,16 @@ def causes(analyses: Analyses, end: Cascade, by_entry: FlowsByEntry) -> Iterator
     lost = (*end.loss.components, *end.loss.pending, *end.answers.down_with_domains)
     path_ends = {flow.path[-1] for flow in failing.values()}
     # The list is truncated, so put the components at which failure paths end first.
-    missed = sorted(
-        (part for part in dict.fromkeys(lost) if is_missed(end, part)), key=lambda part: part.label not in path_ends
-    )
-    needed = Needed(analyses.outages.losses.graph, among=set(missed[:MOST_CAUSES]))
-    needs = {entry: needed.by([entry]).union(getattr(entry, "through", ())) for entry in failing}
-    for component in missed[:MOST_CAUSES]:
+    unreplaced = [part for part in dict.fromkeys(lost) if is_missed(end, part)]
+    candidates = sorted(unreplaced, key=lambda part: part.label not in path_ends)[:MOST_CAUSES]
+
+    needed = Needed(analyses.outages.losses.graph, among=set(candidates))
+    needs = {}
+    for entry in failing:
+        networks_in_front = getattr(entry, "through", ())
+        needs[entry] = needed.by([entry]).union(networks_in_front)
+
+    for component in candidates:
         flows = [
             flow.flow for entry, flow in failing.items() if component in needs[entry] or component.label in flow.path
         ]
@@ -153,7 +172,8 @@ def is_missed(end: Cascade, component: Component) -> bool:
         return False
     if end.answers.failing(component) <= SLIGHT:
         return False
-    if not component.incoming or component.entered_by:
+    faces_users = not component.incoming or component.entered_by
+    if faces_users:
         return True
     return any(edge.fails_requests or end.answers.failing(edge.source) > SLIGHT for edge in component.incoming)
 

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.cascades.cascade import Cascade, answers_after, overloaded_in
+from archlint.analysis.cascades.cascade import Cascade, Loss, answers_after, overloaded_in
+from archlint.analysis.cascades.limits import Use
 from archlint.analysis.cascades.workers import Needed
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.connections.poolers import keeps_sessions
@@ -17,7 +18,7 @@ from archlint.plugin import show
 from archlint.queries.concurrency_advice import concurrency_advice
 from archlint.queries.recovery.step import NO_COST, RecoveryStep
 from archlint.queries.trials import OverrideTrials
-from archlint.system.elements import Component, given
+from archlint.system.elements import Call, Component, given
 from archlint.system.naming import name_targets
 
 MAX_SHED_SHARE = 0.99
@@ -63,7 +64,7 @@ def step_text(component: Component, step: RecoveryStep, trials: OverrideTrials |
     sentences = [f"'{component.label}': {step.do}"]
     if step.cost != NO_COST:
         sentences.append(f"Trade-off: {step.cost}")
-    # The objection to a rollback only applies while the service still works.
+    # Only failovers get a warning. Findings that advise against a rollback don't apply once the service is down.
     if step.kind == "failover" and trials is not None:
         sentences += _objections(component, step, trials)
     return ". ".join(sentences)
@@ -94,15 +95,7 @@ def containment_steps(
         for server in dict.fromkeys(pool.server for pool in starved.values()):
             yield f"use a smaller pool for the stalled calls, so they hold fewer connections to '{given(server).label}'"
     if waiting.loss.slow and (end.out_of_slots or at_risk):
-        for shortage in waiting.out_of_slots.values():
-            if len(shortage.calls) != 1:
-                continue
-            (call,) = shortage.calls
-            if call in starved or call not in getattr(shortage.component, "calls", ()):
-                continue
-            step = concurrency_advice(analyses, shortage, end.loss, trials)
-            if step is not None:
-                yield step
+        yield from _worker_advice(analyses, waiting, end.loss, starved, trials)
     for ejection in end.ejected.values():
         limit = show(ejection.balancer.timeout, "s")
         network = ejection.balancer.network.label
@@ -110,6 +103,24 @@ def containment_steps(
     if not end.loss.slow:
         yield from dict.fromkeys(_pool_advice(end))
     yield from _shedding_advice(analyses, end)
+
+
+def _worker_advice(
+    analyses: Analyses, waiting: Cascade, loss: Loss, starved: Container[Call], trials: OverrideTrials | None
+) -> Iterator[str]:
+    """Yield advice for each service whose workers all wait for just one of its own calls.
+
+    The `starved` calls are skipped, because they only wait for a pooler that other calls have filled.
+    """
+    for shortage in waiting.out_of_slots.values():
+        if len(shortage.calls) != 1:
+            continue
+        (call,) = shortage.calls
+        if call in starved or call not in getattr(shortage.component, "calls", ()):
+            continue
+        step = concurrency_advice(analyses, shortage, loss, trials)
+        if step is not None:
+            yield step
 
 
 def _pool_advice(end: Cascade) -> Iterator[str]:
@@ -132,19 +143,26 @@ def _shedding_advice(analyses: Analyses, end: Cascade) -> Iterator[str]:
     if not failed:
         return
     excess_shares = {part: math.ceil(100 * (1.0 - use.capacity / use.load)) / 100 for part, use in failed.items()}
-    # Simulate shedding the excess, to see how much load then arrives.
-    already_rejected = {part: share for part, share in end.refused.items() if part not in end.out_of_slots}
-    rejected = already_rejected | {part: min(share, MAX_SHED_SHARE) for part, share in excess_shares.items()}
-    with_shedding = Cascade(end.loss, rejected, answers_after(analyses.outages, end.loss, rejected))
-    after = {overload.component: overload.use for overload in overloaded_in(analyses.outages, with_shedding)}
+    after = _use_after_shedding(analyses, end, excess_shares)
     for component, share in excess_shares.items():
         use = after.get(component, failed[component])
         # Advise a share only if the rest then fits: callers may retry rejected requests.
         fits = share <= MAX_SHED_SHARE and not exceeds(use.load * (1 - share), use.capacity)
-        if fits and end.overloaded[component].later is None:
+        is_load_stable = end.overloaded[component].later is None
+        if fits and is_load_stable:
             yield f"shed {show(share, 'fraction')} of {failed[component].kind} to '{component.label}'"
         elif capacity := failed[component].capacity:
             yield f"rate-limit {failed[component].kind} to '{component.label}' at {show(rounded_down(capacity), '/s')}"
+
+
+def _use_after_shedding(
+    analyses: Analyses, end: Cascade, excess_shares: dict[Component, float]
+) -> dict[Component, Use]:
+    """Simulate each component rejecting its excess share, and return the load and capacity of those overloaded then."""
+    already_rejected = {part: share for part, share in end.refused.items() if part not in end.out_of_slots}
+    rejected = already_rejected | {part: min(share, MAX_SHED_SHARE) for part, share in excess_shares.items()}
+    with_shedding = Cascade(end.loss, rejected, answers_after(analyses.outages, end.loss, rejected))
+    return {overload.component: overload.use for overload in overloaded_in(analyses.outages, with_shedding)}
 
 
 def cold_caches(analyses: Analyses, end: Cascade, affected: Iterable[Entry]) -> Iterator[str]:

@@ -75,28 +75,30 @@ class Latency:
 def latency(analyses: Analyses, flow: Flow, limit: LatencyLimit) -> Latency:
     """Return the bounds on a flow's latency at one quantile, and whether they meet the target."""
     bounds = analyses.latencies.bounds(flow, limit.q, limit.seconds)
-    least = max(bounds.least, _time_between_regions(analyses, flow, bounds.path, limit))
+    lower_bound = max(bounds.least, _time_between_regions(analyses, flow, bounds.path, limit))
     with_default_round_trips = with_typical_round_trips(analyses, flow.system)
-    typical = (
-        _time_between_regions(with_default_round_trips[0], flow, bounds.path, limit)
-        if with_default_round_trips
-        else 0.0
-    )
-    # A default can put a target in doubt, but neither meets nor misses it.
-    most = max(bounds.most, least, typical)
-    met = None if exceeds(most, limit.seconds) else True
-    if exceeds(least, limit.seconds):
+    typical_network_time = 0.0
+    if with_default_round_trips:
+        analyses_with_defaults = with_default_round_trips[0]
+        typical_network_time = _time_between_regions(analyses_with_defaults, flow, bounds.path, limit)
+    # Default round-trip times only raise the upper bound, because an assumption can't prove a miss.
+    upper_bound = max(bounds.most, lower_bound, typical_network_time)
+
+    met: bool | None = True
+    if exceeds(lower_bound, limit.seconds):
         met = False
-    is_sum_of_calls = most < math.inf and bounds.most_at_entry == math.inf
+    elif exceeds(upper_bound, limit.seconds):
+        met = None
+    is_sum_of_calls = upper_bound < math.inf and bounds.most_at_entry == math.inf
     return Latency(
         quantile=limit.name,
         target=limit.seconds,
-        least=least,
-        most=None if most == math.inf else most,
+        least=lower_bound,
+        most=None if upper_bound == math.inf else upper_bound,
         met=met,
         spenders=_slowest_calls(bounds.path, limit.q, limit.seconds - bounds.in_networks, met=bool(met)),
         mean=bounds.mean if exceeds(bounds.mean, limit.seconds) else None,
-        _typical_network_time=typical,
+        _typical_network_time=typical_network_time,
         _timeout_note=describe_timeout_in_bound(bounds.path, limit.q) if is_sum_of_calls else "",
     )
 
@@ -113,11 +115,11 @@ def _slowest_calls(path: Path, q: float, target: float, *, met: bool) -> tuple[S
     needs = None if met or not steps else _seconds_needed(path, q, target, steps[0])
     return tuple(
         SlowCall(
-            step.call.called,
-            _declared_seconds(q, step) / step.part.rounds,
-            step.part.rounds,
-            None if index else needs,
-            name_targets(step.call),
+            name=step.call.called,
+            seconds=_declared_seconds(q, step) / step.part.rounds,
+            calls=step.part.rounds,
+            needs=needs if index == 0 else None,
+            _quoted_name=name_targets(step.call),
         )
         for index, step in enumerate(steps)
     )
@@ -125,7 +127,10 @@ def _slowest_calls(path: Path, q: float, target: float, *, met: bool) -> tuple[S
 
 def _declared_seconds(q: float, step: Step) -> float:
     """Return a step's declared latency at quantile `q` over all rounds; 0 if unset or the path continues below it."""
-    seconds = 0.0 if step.ways else step.part.stated_most(1 - q)
+    has_downstream_calls = bool(step.ways)
+    if has_downstream_calls:
+        return 0.0
+    seconds = step.part.stated_most(tail=1 - q)
     return seconds if seconds < math.inf else 0.0
 
 
@@ -138,16 +143,18 @@ def _seconds_needed(path: Path, q: float, target: float, slowest: Step) -> float
         def step_seconds(step: Step) -> float:
             """Return the seconds of one round of a step, with its transit time."""
             in_call = seconds if step.call is slowest.call else _declared_seconds(q, step) / step.part.rounds
-            return in_call + (step.transit.at(q) if share_quantile(q, step.part.share) else 0.0)
+            is_frequent_enough_to_count = bool(share_quantile(q, step.part.share))
+            return in_call + (step.transit.at(q) if is_frequent_enough_to_count else 0.0)
 
-        return path.added_by_step((slowest.call, q, seconds), step_seconds)
+        cache_key = slowest.call, q, seconds
+        return path.added_by_step(cache_key, step_seconds)
 
-    now = _declared_seconds(q, slowest) / slowest.part.rounds
-    if not exceeds(total(now), target) or total(0.0) >= target:
+    current = _declared_seconds(q, slowest) / slowest.part.rounds
+    if not exceeds(total(current), target) or total(0.0) >= target:
         return None
     # While the call is the slowest of its stage, the sum is linear in its time.
-    slope = (total(2 * now) - total(now)) / now
-    exact = now - (total(now) - target) / slope if slope else 0.0
+    slope = (total(2 * current) - total(current)) / current
+    exact = current - (total(current) - target) / slope if slope else 0.0
     needs = rounded_down(exact) if exact > 0 else None
     # Test the value as it will be printed. It counts only if the target is then met.
     return None if needs is None or exceeds(total(needs), target) else needs

@@ -66,7 +66,8 @@ class AliasCopy:
         items = [item for item in value if item is not None] if self.clean else value
         return [self._copy_value(item, (*path, index), room - 1) for index, item in enumerate(items)]
 
-    def _copy_mapping(self, value: dict[Any, Any], path: Path, room: int) -> dict[Any, Any]:
+    def _copy_mapping(self, value: dict[Any, Any], path: Path, levels_left: int) -> dict[Any, Any]:
+        """Return a deep copy of a mapping. With `clean`, its `x-` blocks and nulls are recorded instead of copied."""
         copy = {}
         for name, item in value.items():
             item_path = (*path, name)
@@ -75,7 +76,7 @@ class AliasCopy:
             elif self.clean and item is None:
                 self.nulls.append(item_path)
             else:
-                copy[name] = self._copy_value(item, item_path, room)
+                copy[name] = self._copy_value(item, item_path, levels_left)
         return copy
 
 
@@ -89,21 +90,25 @@ def without_merges(path: Path) -> Path:
 
 
 def move_merged(extensions: list[tuple[Path, Any]], path: Path, own_keys: frozenset[Any], is_list: bool) -> None:
-    """Move the `x-` blocks that came in under `<<` to the mapping at `path`, unless it has those keys itself.
+    """Rewrite the paths of the `x-` blocks that a YAML merge (`<<`) brings into the mapping at `path`.
 
-    The mapping's blocks are at the end of `extensions`. `is_list` says that the `<<` has a list.
+    For example, `web.<<.x-team` becomes `web.x-team`, or is dropped if `x-team` is in the mapping's `own_keys`. The
+    mapping's blocks are at the end of `extensions`. `is_list` says that the `<<` merges a list of mappings.
     """
-    first = len(extensions)
-    while first and extensions[first - 1][0][: len(path)] == path:
-        first -= 1
+    first_of_mapping = len(extensions)
+    for block_path, _ in reversed(extensions):
+        if block_path[: len(path)] != path:
+            break
+        first_of_mapping -= 1
+
     merge_path = (*path, "<<")
     moved: dict[Path, Any] = {}
-    for block_path, value in extensions[first:]:
+    for block_path, value in extensions[first_of_mapping:]:
         if block_path[: len(merge_path)] != merge_path:
             moved[block_path] = value
             continue
         prefix_length = len(merge_path) + 1 if is_list else len(merge_path)  # a list adds an index to the path
-        rest = block_path[prefix_length:]
-        if rest and rest[0] not in own_keys:
-            moved.setdefault(path + rest, value)
-    extensions[first:] = moved.items()
+        path_in_mapping = block_path[prefix_length:]
+        if path_in_mapping and path_in_mapping[0] not in own_keys:
+            moved.setdefault(path + path_in_mapping, value)
+    extensions[first_of_mapping:] = moved.items()

@@ -37,7 +37,9 @@ def literals_below(path: Path, document: Document) -> Iterator[tuple[Path, Liter
         return
     line_start = spans.lines.begin(place.line) - 1
     text = spans.text[line_start + place.column : line_start + place.end_column]
-    if text.startswith(("'", '"')) or repr(resolve(text)) == repr(value):
+    is_quoted = text.startswith(("'", '"'))
+    # The text of a short form may differ from its value: `retries: 3` is read as `attempts: 4`.
+    if is_quoted or repr(resolve(text)) == repr(value):
         yield path, Literal(value, text)
 
 

@@ -34,7 +34,10 @@ class PublicNames:
         self._data = data
 
     def redact(self, sentence: str) -> str:
-        """Return a built-in sentence without credentials. Each value that it quotes must be in the data."""
+        """Return one of archlint's own sentences with credentials hidden, and declared names such as `auth` kept.
+
+        The sentence may only quote values from this object's data, because that is where known secrets are looked up.
+        """
         return without_credentials(sentence, is_public=self._is_mention)
 
     def redact_with_literals(self, sentence: str) -> str:
@@ -45,28 +48,36 @@ class PublicNames:
         """Return a plugin's sentence without credentials. It may quote anything, so names need single quotes."""
         return without_credentials(sentence, components, self._is_quoted_mention)
 
-    def _is_mention(self, name: re.Match[str]) -> bool:
-        """Return whether the match is a declared name that isn't followed by a secret from the user's data."""
-        is_assignment = not name[0].endswith(" ")
-        if is_assignment or _last_segment(name[1]) not in self._names:
+    def _is_mention(self, match: re.Match[str]) -> bool:
+        """Return whether the match is a declared name that isn't followed by a secret from the user's data.
+
+        In `auth: calls hang`, the match is `auth: `. It looks like the key of a credential, but may name a component.
+        """
+        key_with_separator, key = match.group(0, 1)
+        is_assignment = not key_with_separator.endswith(" ")  # as in `auth=...`
+        if is_assignment or _last_segment(key) not in self._names:
             return False
-        following = name.string[name.end() : name.end() + _SEARCHED_LENGTH]
+        following = match.string[match.end() : match.end() + _SEARCHED_LENGTH]
         if _comparable(following).startswith(self._secret_starts):
             return False
         # The sentence may have truncated the secret with an ellipsis.
         shortened = _comparable(re.split(_ELLIPSIS, following)[0]).rstrip()
         return not any(start.startswith(shortened) for start in self._secret_starts)
 
-    def _is_mention_in_prose(self, name: re.Match[str]) -> bool:
+    def _is_mention_in_prose(self, match: re.Match[str]) -> bool:
         """Return whether the match merely mentions a declared name, outside backticks, braces and double quotes."""
-        literals = re.compile(_LITERAL).finditer(name.string, 0, name.end(1))
-        return self._is_mention(name) and all(literal.end() <= name.start() for literal in literals)
+        sentence = match.string
+        end_of_name = match.end(1)
+        literals = re.compile(_LITERAL).finditer(sentence, 0, end_of_name)
+        return self._is_mention(match) and all(literal.end() <= match.start() for literal in literals)
 
-    def _is_quoted_mention(self, name: re.Match[str]) -> bool:
+    def _is_quoted_mention(self, match: re.Match[str]) -> bool:
         """Return whether the match is a declared name in single quotes followed by prose: `'auth': calls hang`."""
-        is_quoted = name.string.startswith(("':", "',"), name.end(1))
-        continues_as_prose = re.compile(_PROSE).match(name.string, name.end()) is not None
-        return is_quoted and continues_as_prose and self._is_mention_in_prose(name)
+        sentence = match.string
+        end_of_name = match.end(1)
+        is_quoted = sentence.startswith(("':", "',"), end_of_name)
+        continues_as_prose = re.compile(_PROSE).match(sentence, match.end()) is not None
+        return is_quoted and continues_as_prose and self._is_mention_in_prose(match)
 
     @cached_property
     def _names(self) -> frozenset[str]:
@@ -75,6 +86,7 @@ class PublicNames:
     @cached_property
     def _secret_starts(self) -> tuple[str, ...]:
         """Return the first few characters of each secret in the user's data, normalised for comparison."""
+        # A declared name such as `auth` may also be the key of a real secret, so include the values under such keys.
         texts = set(texts_in(self._data, lambda key: _last_segment(key) in self._names))
         starts = {_comparable(secret)[:_COMPARED_LENGTH] for text in texts for secret in credentials_in(text)}
         return tuple(filter(None, starts))

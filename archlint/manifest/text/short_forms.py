@@ -42,7 +42,11 @@ def extendable(path: Path, value: Any) -> Any:
 
 
 def _long_form_below(plan: Plan, path: Path, value: Any) -> Any:
-    """Return the long form of a nested value. `plan` is that of an ancestor, and `path` leads down from there."""
+    """Return the long form of a nested value. `plan` is that of an ancestor, and `path` leads down from there.
+
+    A plan is a tagged tuple that describes a type: a union ("by kind"), a "list", a mapping of "named" items, or a
+    "model" with fields. Each call descends one level.
+    """
     if not path:
         return long_form(plan, value)
     match plan:
@@ -52,7 +56,9 @@ def _long_form_below(plan: Plan, path: Path, value: Any) -> Any:
         case ("list", item, *_) | ("named", _, item):
             return _long_form_below(item, path[1:], value)
         case ("model", name) if name in MODELS and len(path) == 1:
-            return long_form(plan, {path[0]: value})[path[0]]
+            # Expand the field inside its model, because the model defines the aliases of its keywords.
+            field = path[0]
+            return long_form(plan, {field: value})[field]
         case ("model", name) if name in SHORT_FORMS:
             _, _, field_plans = SHORT_FORMS[name]
             return _long_form_below(field_plans.get(path[0], ()), path[1:], value)
@@ -60,7 +66,11 @@ def _long_form_below(plan: Plan, path: Path, value: Any) -> Any:
 
 
 def long_form(plan: Plan, value: Any) -> Any:
-    """Return the long form of a value that `plan` reads. The value itself is not changed."""
+    """Return a value with its short forms expanded, such as `{size: 5}` for a pool of `5`. The input is unchanged.
+
+    `plan` is a tagged tuple that describes the value's type: a "model" with fields, a union ("by kind"), a "list", or a
+    mapping of "named" items.
+    """
     match plan:
         case ("model", name) if name in SHORT_FORMS:
             return _with_long_fields(name, value) if type(value) is dict else _as_mapping(name, value)
@@ -74,33 +84,40 @@ def long_form(plan: Plan, value: Any) -> Any:
 
 
 def _arm_for(arms: dict[str, Plan], value: object) -> Plan:
-    """Return the plan of the union alternative that expands the value, or () if the value isn't a short form."""
+    """Return the plan of the union alternative that expands the value, or () if the value isn't a short form.
+
+    `arms` has the plan for each shape that the union accepts: "@list", "@mapping", "@scalar" or "@word" (a keyword).
+    """
     if type(value) is list:
         return arms.get("@list", ())
-    is_word = "@word" in arms and value in arms["@word"][1]
-    if type(value) is not dict and (is_word or "@scalar" in arms):
+    is_keyword = False
+    if "@word" in arms:
+        _, keywords, *_ = arms["@word"]
+        is_keyword = value in keywords
+    # A scalar is only short for a mapping if the union doesn't accept it as it is.
+    if type(value) is not dict and (is_keyword or "@scalar" in arms):
         return ()
     return arms.get("@mapping", ())
 
 
 def _with_long_fields(model: str, fields: dict[str, Any]) -> dict[str, Any]:
     """Return a model's fields with their short forms expanded, and other spellings of words replaced."""
-    _, words, field_plans = SHORT_FORMS[model]
+    _, aliases_by_field, field_plans = SHORT_FORMS[model]
     expanded = dict(fields)
     for key in field_plans.keys() & fields.keys():
         expanded[key] = long_form(field_plans[key], fields[key])
-    for key, meanings in words.items():
+    for key, aliases in aliases_by_field.items():
         if type(fields.get(key)) is str:
-            expanded[key] = meanings.get(fields[key], fields[key])
+            expanded[key] = aliases.get(fields[key], fields[key])
     return expanded
 
 
 def _as_mapping(model: str, value: Any) -> Any:
     """Return the mapping that a model's short form means; the value itself if it is not a valid short form."""
-    main, _, _ = SHORT_FORMS[model]
-    if main is None:
+    main_field, _, _ = SHORT_FORMS[model]
+    if main_field is None:
         return value
-    key, plan, added = main
-    if added:  # `retries: 3` means `attempts: 4`
-        return {key: value + added} if type(value) is int and value >= 0 else value
+    key, plan, offset = main_field
+    if offset:  # `retries: 3` means `attempts: 4`
+        return {key: value + offset} if type(value) is int and value >= 0 else value
     return {key: value} if can_read(plan, value) else value

@@ -87,7 +87,7 @@ class PathMatch(NamedTuple):
 class SpanIndex:
     """Finds where the parts of one document are in its text."""
 
-    __slots__ = ("_entries", "_last_children", "_lines", "_orders", "nodes", "text")
+    __slots__ = ("_children_by_first_node", "_entries", "_last_children", "_lines", "nodes", "text")
 
     def __init__(self, text: str, nodes: Nodes) -> None:
         self.text = text
@@ -95,7 +95,7 @@ class SpanIndex:
         self._lines: Lines | None = None
         self._entries: dict[int, dict[str | int, ChildEntry]] = {}
         self._last_children: dict[int, int] = {}
-        self._orders: dict[int, list[tuple[int, str | int]]] = {}
+        self._children_by_first_node: dict[int, list[tuple[int, str | int]]] = {}
 
     @property
     def lines(self) -> Lines:
@@ -117,12 +117,16 @@ class SpanIndex:
         return None if location.entry.key is None else self.node_place(location.entry.key)
 
     def value_place(self, path: Path) -> Place | None:
-        """Return the place of the whole value of `path`, or of its key if the value is empty; None if it is missing."""
+        """Return the place of the whole value of `path`, or of its key if the value is empty; None if it is missing.
+
+        A value that an alias or a `<<` brings in has the place of that alias.
+        """
         location = self._find(path)
         if location is None:
             return None
-        if location.via is not None:
-            return self.node_place(location.via)
+        enclosing_alias = location.via
+        if enclosing_alias is not None:
+            return self.node_place(enclosing_alias)
         start, end = self.extent(location.entry.value)
         if start == end and location.entry.key is not None:
             return self.node_place(location.entry.key)
@@ -139,13 +143,16 @@ class SpanIndex:
     def node(self, path: Path) -> int | None:
         """Return the node of the value of `path`; None if an alias or a `<<` brings it in, or it is not in the text."""
         location = self._find(path)
-        if location is None or location.via is not None or location.entry.value in self.nodes.targets:
+        if location is None:
             return None
-        return location.entry.value
+        is_below_alias = location.via is not None
+        is_alias = location.entry.value in self.nodes.targets
+        return None if is_below_alias or is_alias else location.entry.value
 
     def children(self, node: int) -> list[int]:
         """Return the nodes directly inside a collection, keys included, in the order of the text."""
         children = []
+        # Nodes are numbered in document order, and `extents` has the first number after a collection's contents.
         child = node + 1
         end = self.nodes.extents.get(node, 0)
         while child < end:
@@ -175,18 +182,20 @@ class SpanIndex:
         node = bisect_left(starts, self.lines.begin(line))
         if node == len(starts) or self.lines.position(starts[node])[0] != line:
             return None
-        # A block collection starts at its first key or dash, so step from the collection to that key or item.
+        # A block mapping starts at the same index as its first key, so take the innermost node that starts there.
         node = bisect_right(starts, starts[node]) - 1
-        if node in self.nodes.extents and self.text[starts[node]] == "-":
-            node += 1
-        return self._path_to(node)
+        is_block_list = node in self.nodes.extents and self.text[starts[node]] == "-"
+        first_item = node + 1
+        return self._path_to(first_item if is_block_list else node)
 
     def anchor_of(self, path: Path) -> Place | None:
         """Return the place of the anchor (`&name`) if `path` goes through an alias or a `<<`, else None."""
-        location = self._find(path) if self.nodes.targets else None  # most documents have no alias
+        has_aliases = bool(self.nodes.targets)
+        location = self._find(path) if has_aliases else None
         if location is None:
             return None
-        return self.anchor_place(location.entry.value if location.via is None else location.via)
+        enclosing_alias = location.via
+        return self.anchor_place(location.entry.value if enclosing_alias is None else enclosing_alias)
 
     def anchor_place(self, alias: int) -> Place | None:
         """Return the place of an alias's anchor (`&name`); None if the node is not an alias."""
@@ -211,26 +220,34 @@ class SpanIndex:
         if start < end:
             return self.lines.place(start, end)
         if has_key:
-            return self.node_place(node - 1)
+            key_node = node - 1
+            return self.node_place(key_node)
         dash = self.text.rfind("-", 0, start)
         return self.lines.place(dash, dash + 1) if dash >= 0 else self.lines.place(start, end)
 
     def extent(self, node: int) -> tuple[int, int]:
         """Return the start and end index (exclusive) of a node, without its anchor, its tag and trailing text."""
+        nodes = self.nodes
+        collections = nodes.extents
         start = self._content_start(node)
-        if node not in self.nodes.extents:
-            return start, max(start, self._scalar_end(start, self.nodes.ends[node]))
-        if self.nodes.extents[node] == OPEN:
+        if node not in collections:
+            return start, max(start, self._scalar_end(start, nodes.ends[node]))
+        is_still_being_parsed = collections[node] == OPEN
+        if is_still_being_parsed:
             return start, min(start + 1, len(self.text))
+
         # A block collection has no closing bracket, so it ends where its last descendant does.
         last_node = node
-        while self.nodes.after(last_node) > last_node + 1 and self.text[self._content_start(last_node)] not in "[{":
+        while True:
+            # Nodes are numbered in document order, so a node's descendants directly follow it.
+            has_children = nodes.after(last_node) > last_node + 1
+            if not has_children or self.text[self._content_start(last_node)] in "[{":
+                break
             last_node = self.last_child(last_node)
-        return (
-            (start, self.nodes.ends[last_node])
-            if last_node in self.nodes.extents
-            else (start, self.extent(last_node)[1])
-        )
+        if last_node in collections:
+            return start, nodes.ends[last_node]
+        _, scalar_end = self.extent(last_node)
+        return start, scalar_end
 
     def _content_start(self, node: int) -> int:
         """Return the index at which a node begins, after its anchor and tag."""
@@ -252,9 +269,13 @@ class SpanIndex:
 
     def _named_place(self, location: PathMatch) -> Place:
         """Return the place that identifies an entry: its key or alias, or for a list item its name or first key."""
-        node = location.entry.key if location.via is None else location.via
-        if node is not None:
-            return self.node_place(node)
+        enclosing_alias = location.via
+        if enclosing_alias is not None:
+            return self.node_place(enclosing_alias)
+        if location.entry.key is not None:
+            return self.node_place(location.entry.key)
+
+        # A list item has no key. Prefer a field that names it, such as `to`, unless an alias supplies that field.
         entries = self._entries_of(location.entry.value)
         for name in NAMING:
             if name in entries and entries[name].via is None:
@@ -272,25 +293,27 @@ class SpanIndex:
 
     def _find(self, path: Path) -> PathMatch | None:
         """Return the entry that the whole path leads to; None if the path is not in the text."""
-        length, location = self._follow(path)
-        return location if length == len(path) and self.nodes.starts else None
+        matched_steps, location = self._follow(path)
+        is_empty_document = not self.nodes.starts
+        return None if matched_steps != len(path) or is_empty_document else location
 
     def _follow(self, path: Path) -> tuple[int, PathMatch]:
         """Return how many steps of the path are in the text, and the entry that these steps lead to."""
-        entry = ChildEntry(None, 0)
-        via = None
-        length = 0
+        entry = ChildEntry(key=None, value=0)  # the root node
+        outermost_alias = None
+        matched_steps = 0
         for part in path:
             value = entry.value
             children = self._entries.get(value) or self._entries_of(value)
             child = children.get(part)
             if child is None:
                 break
-            if via is None:
-                via = value if value in self.nodes.targets else child.via
+            if outermost_alias is None:
+                is_alias = value in self.nodes.targets
+                outermost_alias = value if is_alias else child.via
             entry = child
-            length = length + 1
-        return length, PathMatch(entry, via)
+            matched_steps = matched_steps + 1
+        return matched_steps, PathMatch(entry, outermost_alias)
 
     def first_key(self, mapping: int, name: str) -> int | None:
         """Return the node of the first key of this name in the mapping, or None."""
@@ -300,31 +323,37 @@ class SpanIndex:
     def _path_to(self, node: int) -> Path:
         """Return the path of the key or list item that begins where the node begins."""
         path: Path = ()
-        current = 0
-        while current in self.nodes.extents:
+        collections = self.nodes.extents
+        current = 0  # the root node
+        while current in collections:
             step, entry = self._child_containing(node, current)
             if entry is None or step == "<<":
                 break
             path = (*path, step)
             current = entry.value
-            # Stop if the node is this entry's key, or the start of this list item.
-            if node < current or (entry.key is None and self.nodes.starts[current] == self.nodes.starts[node]):
+            is_key_of_entry = node < current  # a key is numbered before its value
+            is_list_item = entry.key is None
+            if is_key_of_entry or (is_list_item and self.nodes.starts[current] == self.nodes.starts[node]):
                 break
         return path
 
     def _child_containing(self, node: int, collection: int) -> tuple[str | int, ChildEntry | None]:
-        """Return (key or index, entry) for the child that contains the node. The entry is None if no child does."""
+        """Return (key or index, entry) for the child that contains the node. The entry is None if no child does.
+
+        Nodes are numbered in document order, so the only candidate is the last child that starts at or before the node.
+        """
         children = self._entries_of(collection)
-        order = self._orders.get(collection)
+        order = self._children_by_first_node.get(collection)
         if order is None:
             starts = ((entry.value if entry.key is None else entry.key, step) for step, entry in children.items())
             order = sorted(starts, key=itemgetter(0))
-            self._orders[collection] = order
+            self._children_by_first_node[collection] = order
         index = bisect_right(order, node, key=itemgetter(0)) - 1
         if index < 0:
             return "", None
-        step = order[index][1]
-        return step, children[step] if node < self.nodes.after(children[step].value) else None
+        _, step = order[index]
+        is_inside = node < self.nodes.after(children[step].value)
+        return step, children[step] if is_inside else None
 
     def _entries_of(self, node: int) -> dict[str | int, ChildEntry]:
         """Return the entries of a collection by key or index, following an alias. The result is cached."""
@@ -343,7 +372,9 @@ class SpanIndex:
         return node
 
     def _list_entries(self, node: int) -> list[ChildEntry]:
+        """Return an entry for each item of a list, except the items that the parsed data leaves out."""
         items = []
+        # Nodes are numbered in document order, and `extents` has the first number after a collection's contents.
         child = node + 1
         end = self.nodes.extents.get(node, 0)
         while child < end:
@@ -356,6 +387,7 @@ class SpanIndex:
         """Return the entries of a mapping by key, including those that a `<<` brings in."""
         fields: dict[str | int, ChildEntry] = {}
         merged: list[int] = []
+        # Keys and values alternate, and are numbered in document order from the mapping up to its extent.
         key = node + 1
         end = self.nodes.extents[node]
         while key < end:
@@ -384,14 +416,16 @@ class SpanIndex:
     def name(self, key: int) -> str | None:
         """Return the text of a key without quotes and escapes; None for a key that is a collection."""
         key = self._follow_alias(key)
-        if key in self.nodes.extents:
+        is_collection = key in self.nodes.extents
+        if is_collection:
             return None
         raw = self.text[self.nodes.starts[key] : self.nodes.ends[key]]
-        if raw.isidentifier():
+        if raw.isidentifier():  # most keys, which have no anchor, tag or quotes to remove
             return raw
         start, end = self.extent(key)
         raw = self.text[start:end]
-        if raw[:1] not in ('"', "'", "|", ">") and not _BREAK.search(raw):
+        is_quoted_or_block = raw[:1] in ('"', "'", "|", ">")
+        if not is_quoted_or_block and not _BREAK.search(raw):
             return raw
         return _parse_scalar(self.text[start : max(end, self.nodes.ends[key])])
 

@@ -34,6 +34,7 @@ _PAGE_ID = rf"(\.[a-z]{{2,}}+(?:/[\w-]{{1,20}}+){{0,3}}/(?:{DOCUMENT_STEPS}|fold
 
 def tokens(text: str) -> Iterator[tuple[int, int]]:
     """Yield the start and end of each key, token or password hash in the text."""
+    # These markers of PEM keys, password hashes and Telegram tokens are cheaper to find than the full pattern.
     if "-----" in text or "$" in text or ":AA" in text:
         yield from (match.span() for match in re.finditer(_MARKED_SECRETS, text))
     for match in re.finditer(_CANDIDATE, text):
@@ -50,12 +51,13 @@ def tokens(text: str) -> Iterator[tuple[int, int]]:
 def _is_secret(candidate: str, before: str) -> bool:
     """Return whether a string looks like a random secret. `before` is the text before it, as `sha256:`."""
     if "/" in candidate:
+        # Drop the ID in a link to a document or dashboard, which looks random but is public.
         candidate = re.sub(_PAGE_ID, r"\1", candidate)
     parts = re.split(_SEPARATOR, candidate)
     if any(map(_is_random, parts)):
         return True
-    is_hash = "/" in candidate or re.search(r"sha\d+:$", before) is not None
-    return not is_hash and any(map(_is_key, parts))
+    is_path_or_digest = "/" in candidate or re.search(r"sha\d+:$", before) is not None
+    return not is_path_or_digest and any(map(_is_key, parts))
 
 
 def _is_key(text: str) -> bool:

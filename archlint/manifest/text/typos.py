@@ -15,7 +15,7 @@ from archlint.manifest.text.tree import value_at
 from archlint.records import replace
 
 _INVISIBLE = re.compile("[\u00a0\u00ad\u1680\u2000-\u200f\u202a-\u202f\u205f-\u2069\u3000\ufeff]")
-_COMMA = re.compile(r"(?<![\w.,])[0-9][0-9.]{0,20}(?:,[0-9]{1,20}){1,8}[^\s,\[\]{}\"']{0,20}")
+_NUMBER_WITH_COMMA = re.compile(r"(?<![\w.,])[0-9][0-9.]{0,20}(?:,[0-9]{1,20}){1,8}[^\s,\[\]{}\"']{0,20}")
 _NO_SPACE = re.compile(r"\s*(?:- )?([A-Za-z_][\w-]*:)(?=[^\s:/])")
 _NO_SPACE_IN_BRACES = re.compile(r"(?<=[{,\s])([A-Za-z_][\w-]*:)(?!/)[^\s:,{}\[\]]+(?=\s*[,}])")
 _THOUSANDS_SEPARATED = re.compile(
@@ -61,7 +61,9 @@ def with_quotes(text: str, line: int) -> str | None:
     entry = _NEEDS_QUOTES.fullmatch(lines[line - 1]) if line <= len(lines) else None
     if entry is None:
         return None
-    lines[line - 1] = entry[1] + json.dumps(entry[2].partition(" #")[0].strip())
+    key_with_colon, rest = entry.groups()
+    value, _, _comment = rest.partition(" #")
+    lines[line - 1] = key_with_colon + json.dumps(value.strip())
     return "\n".join(lines)
 
 
@@ -82,28 +84,45 @@ def _invisible_character_problem(problem: Problem, lines: list[str], nearby: ran
 def _typo_problem(problem: Problem, lines: list[str], value: object) -> Problem | None:
     """Return a problem that names the typing mistake or merge conflict behind this problem, or None."""
     assert problem.place is not None
-    if problem.code not in ("MAN001", "MAN002", "MAN005"):
-        return None
     is_syntax_error = problem.code == "MAN001"
+    is_schema_error = problem.code == "MAN002"
+    is_unit_error = problem.code == "MAN005"
+    if not (is_syntax_error or is_schema_error or is_unit_error):
+        return None
     if is_syntax_error:
-        for line_number, line in enumerate(lines, 1):
-            if _CONFLICT.match(line):
-                message = "unresolved merge conflict; keep one side and remove the conflict markers"
-                return _replace_problem(problem, "MAN001", message, line_number, (0, 7))
+        conflict = _merge_conflict_problem(problem, lines)
+        if conflict is not None:
+            return conflict
+
     problem_line = min(problem.place.line, len(lines))
     nearby = _lines_back_from(problem_line) if is_syntax_error else range(problem_line, problem_line + 1)
     rejected = problem.path[-1] if problem.on == "key" and problem.path else value
     if isinstance(rejected, str) and _INVISIBLE.search(rejected):  # it may be reported at a key above it
         nearby = range(problem_line, len(lines) + 1)
+
     typo = _invisible_character_problem(problem, lines, nearby)
     if typo is None and lines:
         typo = _typo_at_column(problem, lines[problem_line - 1], problem_line)
     if typo is not None:
         return typo
-    if problem.code != "MAN005":
-        for line_number in nearby:
-            if key := _NO_SPACE.match(lines[line_number - 1]):
-                return _replace_problem(problem, "MAN001", f"missing space after `{key[1]}`", line_number, key.span(1))
+    if not is_unit_error:
+        return _missing_space_problem(problem, lines, nearby)
+    return None
+
+
+def _missing_space_problem(problem: Problem, lines: list[str], nearby: range) -> Problem | None:
+    """Return a problem for the first `key:value` without a space on the `nearby` lines, or None."""
+    for line_number in nearby:
+        if key := _NO_SPACE.match(lines[line_number - 1]):
+            return _replace_problem(problem, "MAN001", f"missing space after `{key[1]}`", line_number, key.span(1))
+    return None
+
+
+def _merge_conflict_problem(problem: Problem, lines: list[str]) -> Problem | None:
+    for line_number, line in enumerate(lines, 1):
+        if _CONFLICT.match(line):
+            message = "unresolved merge conflict; keep one side and remove the conflict markers"
+            return _replace_problem(problem, "MAN001", message, line_number, span=(0, len("<<<<<<<")))
     return None
 
 
@@ -112,16 +131,20 @@ def _typo_at_column(problem: Problem, line: str, line_number: int) -> Problem | 
     assert problem.place is not None
     column = problem.place.column - 1
     is_item = bool(problem.path) and isinstance(problem.path[-1], int)  # `[1,2,3]` is a list
-    if not is_item and (match := _match_at(_COMMA, line, column)):
+    if not is_item and (match := _match_at(_NUMBER_WITH_COMMA, line, column)):
         typo = _replace_problem(problem, "MAN005", on_comma(match[0]), line_number, match.span())
         # In braces, the comma ends the value, so the original fix would only cover the first digits.
-        is_one_value = column <= match.start() and match.end() < problem.place.end_column
-        return replace(typo, hint=problem.hint, correction=problem.correction) if is_one_value else typo
-    if problem.code == "MAN005" and (match := _match_at(_THOUSANDS_SEPARATED, line, column)):
+        fix_covers_whole_number = column <= match.start() and match.end() < problem.place.end_column
+        return replace(typo, hint=problem.hint, correction=problem.correction) if fix_covers_whole_number else typo
+
+    is_unit_error = problem.code == "MAN005"
+    if is_unit_error and (match := _match_at(_THOUSANDS_SEPARATED, line, column)):
         plain_number = re.sub(r"(?<=[0-9])[ '\u2019_.](?=[0-9]{3})", "", match[0])
         message = f"`{match[0]}` has a thousands separator; write {plain_number}"
         return _replace_problem(problem, "MAN005", message, line_number, match.span())
-    if problem.code == "MAN002" and (match := _match_at(_NO_SPACE_IN_BRACES, line, column)):
+
+    is_schema_error = problem.code == "MAN002"
+    if is_schema_error and (match := _match_at(_NO_SPACE_IN_BRACES, line, column)):
         return _replace_problem(problem, "MAN001", f"missing space after `{match[1]}`", line_number, match.span(1))
     return None
 

@@ -45,32 +45,37 @@ _STEPS = rf"(?:(?!{_PAGE})[\w-]{{1,19}}+/){{0,3}}"
 _KEY_IN_PATH = rf"{_HOOK}(?:\.[\w.:-]{{1,60}}+)?/{_STEPS}(?=([\w-]{{20,}}+))"
 _KEY_IN_SENTENCE = rf"{_HOOK}(?i:[ _-]?(?:key|id|uuid|url))?(?: is)?[\s:=\"'`(]{{1,4}}+(?=([\w-]{{20,}}+))"
 _UUID = r"(?i)[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"
-_REVISION = r"[0-9a-f]{40}"
-_WORDS = r"(?:[A-Z]?[a-z]{2,14}+|[A-Z]{2,14}+|[vVqQ]?\d++)(?>(?:[A-Z][a-z]{2,}+)*)(?:V?\d++)?"
+_GIT_COMMIT_HASH = r"[0-9a-f]{40}"
+_ORDINARY_WORDS = r"(?:[A-Z]?[a-z]{2,14}+|[A-Z]{2,14}+|[vVqQ]?\d++)(?>(?:[A-Z][a-z]{2,}+)*)(?:V?\d++)?"
 """A part of a name, such as `payments`, `OPS`, `2026` or `OrderCreatedV2`."""
-_TITLE_AND_ID = r"(?![a-z]?\d++-\w++$)(?>(?:[A-Za-z0-9]{1,19}+-)+)[0-9a-f]{32}"
+_NOTION_PAGE_NAME = r"(?![a-z]?\d++-\w++$)(?>(?:[A-Za-z0-9]{1,19}+-)+)[0-9a-f]{32}"
 """A page of Notion. A number alone is no title: `m123-KEY` is a monitor and its key."""
-_MIN_KEY = 16
+_MIN_KEY_LENGTH = 16
 
 
 def webhook_keys(text: str) -> Iterator[tuple[int, int]]:
     """Yield the start and end of each path of a known webhook, and of each long key after a word such as `hook`."""
     yield from (match.span(1) for match in re.finditer(_KNOWN_PATH, text))
-    end = 0
+
+    reported_until = 0
     for match in re.finditer(_KEY_IN_PATH, text):
-        if match.start(1) >= end and _is_key(match[1]):
-            rest = re.compile(_REST_OF_PATH).match(text, match.end(1))  # a second key may follow
-            end = rest.end() if rest else match.end(1)
-            yield match.start(1), end
+        key_start, key_end = match.span(1)
+        if key_start >= reported_until and _is_key(text[key_start:key_end]):
+            rest = re.compile(_REST_OF_PATH).match(text, key_end)  # a second key may follow
+            reported_until = rest.end() if rest else key_end
+            yield key_start, reported_until
+
     for match in re.finditer(_KEY_IN_SENTENCE, text):
-        if _is_key(match[1]) and not re.fullmatch(_REVISION, match[1]):
+        if _is_key(match[1]) and not re.fullmatch(_GIT_COMMIT_HASH, match[1]):
             yield match.span(1)
 
 
 def _is_key(text: str) -> bool:
-    """Return whether the text is a UUID, or is still long without its words."""
+    """Return whether the text looks like a secret key: a UUID, or many characters that don't form ordinary words."""
     if re.match(_UUID, text):
         return True
-    if re.fullmatch(_TITLE_AND_ID, text):
+    if re.fullmatch(_NOTION_PAGE_NAME, text):
         return False
-    return sum(len(part) for part in re.split("[_-]", text) if not re.fullmatch(_WORDS, part)) >= _MIN_KEY
+    return (
+        sum(len(part) for part in re.split("[_-]", text) if not re.fullmatch(_ORDINARY_WORDS, part)) >= _MIN_KEY_LENGTH
+    )

@@ -39,21 +39,22 @@ class AlarmVerdicts(Generic[R]):
         self._monitoring = monitoring
         without_action = _without_action(monitoring)
         self.broken: list[BrokenAlarm] = []
-        self._working: list[Series] = []
+        self._working_series: list[Series] = []
         for alarm in monitoring.alarms:
             broken = _find_flaw(alarm, alarm.resource.id in without_action)
             if broken is None or broken.series.spec.action == "missing":  # someone may still watch it
-                self._working += alarm.series
+                self._working_series += alarm.series
             if broken is not None:
                 self.broken.append(broken)
 
     def unwatched_queues(self) -> list[R]:
         """Return the unread dead letter queues that no working alarm watches; none if that is not certain."""
-        if not self._monitoring.is_whole:
+        are_all_alarms_read = self._monitoring.is_whole
+        if not are_all_alarms_read:
             return []
         watched_ids: set[str] = set()
-        for series in self._working:
-            metric = series.spec.metric or "*"
+        for series in self._working_series:
+            metric = series.spec.metric or "*"  # an unknown metric may be any
             if not metric.startswith(("AWS/SQS/", "*")):
                 continue
             # An alarm whose queue is unknown could be watching any of them.
@@ -64,7 +65,8 @@ class AlarmVerdicts(Generic[R]):
                 if watched is None:
                     return []
                 watched_ids.add(watched.id)
-        for series in self._working:
+        # Whatever its metric, an alarm also watches each resource that its dimensions refer to.
+        for series in self._working_series:
             watched_ids.update(series.values["dimensions"].targets())
         return [queue for queue in self._monitoring.dead_letters if queue.id not in watched_ids]
 
@@ -72,9 +74,12 @@ class AlarmVerdicts(Generic[R]):
         """Yield the RDS instances with a fixed disk size whose free storage no alarm watches, if that is certain."""
         monitoring = self._monitoring
         on_disks = [
-            series for series in self._working if fnmatchcase("AWS/RDS/FreeStorageSpace", series.spec.metric or "*")
+            series
+            for series in self._working_series
+            if fnmatchcase("AWS/RDS/FreeStorageSpace", series.spec.metric or "*")
         ]
         watched = [series.named.get("DBInstanceIdentifier") for series in on_disks]
+        # With only a few alarms, apart from those for autoscaling, the monitoring is probably defined elsewhere.
         has_all_alarms = monitoring.is_whole and sum(not alarm.scales for alarm in monitoring.alarms) >= SEVERAL
         # An alarm whose metric or database is not known may be on any disk.
         if not has_all_alarms or not all(watched):
@@ -91,6 +96,7 @@ def _without_action(monitoring: Monitoring[Resource]) -> set[str]:
     """Return the ids of the alarms that have no action and that nothing uses, if most other alarms have an action."""
     actions = ("alarm_actions", "ok_actions", "insufficient_data_actions")
     actionless = [alarm for alarm in monitoring.alarms if alarm.resource.is_unset(*actions)]
+    # An EventBridge rule or a composite alarm can notify on behalf of alarms that have no action.
     patterns = (repr(rule.get("event_pattern").part.value) for rule in monitoring.of("aws_cloudwatch_event_rule"))
     is_routed = any("aws.cloudwatch" in pattern for pattern in patterns) or monitoring.of(*_COMPOSITES)
     if is_routed or len(actionless) > (1 - NOTIFYING) * len(monitoring.alarms):
@@ -102,8 +108,10 @@ def _find_flaw(alarm: Alarm, has_no_action: bool) -> BrokenAlarm | None:
     """Return the alarm with its flaw (no data, an unreachable threshold, a failed notification), or None."""
     resource = alarm.resource
     missing = alarm.resource.get("treat_missing_data")
-    # If its actions are switched off, that is on purpose.
-    if not alarm.series or not (resource.is_unset("actions_enabled") or resource.get("actions_enabled").flag()):
+    if not alarm.series:
+        return None
+    is_enabled = resource.is_unset("actions_enabled") or resource.get("actions_enabled").flag()
+    if not is_enabled:  # that is on purpose
         return None
     # An alarm that treats missing data as a breach would fire all day, so its data is not missing.
     may_lack_data = not missing.is_hidden and missing.text() != "breaching"
@@ -111,15 +119,23 @@ def _find_flaw(alarm: Alarm, has_no_action: bool) -> BrokenAlarm | None:
         (missing_data(metric.spec) if may_lack_data else None) or unreachable_threshold(metric.spec)
         for metric in alarm.series
     ]
+    # An alarm on several metrics is only broken if all of them are.
     if all(flaws) and flaws[0] is not None:
         return BrokenAlarm(resource, alarm.series[0], flaws[0])
+    return _notification_flaw(alarm, has_no_action)
+
+
+def _notification_flaw(alarm: Alarm, has_no_action: bool) -> BrokenAlarm | None:
+    """Return the alarm as broken if it has no action, or can't publish to any of its topics; otherwise None."""
+    resource = alarm.resource
     # CloudWatch can't publish to a topic that is encrypted with an AWS managed key.
-    if all(alarm.managed_keys) and (key := next(iter(alarm.managed_keys), None)):
-        facts = {"on": alarm.series[0].spec.on, "action": "refused"}
-        place = key
+    first_key = next(iter(alarm.managed_keys), None)
+    if all(alarm.managed_keys) and first_key:
+        alarm_fields = {"on": alarm.series[0].spec.on, "action": "refused"}
+        faulty_value = first_key
     else:
-        facts = {"action": "missing" if has_no_action else None}
-        place = resource.get("alarm_actions")
-    series = Series(spec_of("AlarmSpec", facts), {"action": place})
+        alarm_fields = {"action": "missing" if has_no_action else None}
+        faulty_value = resource.get("alarm_actions")
+    series = Series(spec_of("AlarmSpec", alarm_fields), {"action": faulty_value})
     flaw = failed_notification(series.spec)
     return None if flaw is None else BrokenAlarm(resource, series, flaw)

@@ -94,11 +94,13 @@ def _check_schedule_objects(
     if any(_may_name(schedule, key, database) for schedule in schedules):
         return None
     for schedule in schedules:
-        is_stray = not any(_may_name(schedule, key, other) for other in objects.of(database.kind))
-        if is_stray and schedule.namespace == database.namespace and not schedule.spec[key]["kind"]:
-            return NoEffect(
-                schedule.plain_kind, "other-database", schedule.spec[key]["name"].origin, meant_for="backup"
-            )
+        names_a_database = any(_may_name(schedule, key, other) for other in objects.of(database.kind))
+        if names_a_database or schedule.namespace != database.namespace:
+            continue
+        reference = schedule.spec[key]
+        may_mean_other_kind = bool(reference["kind"])
+        if not may_mean_other_kind:
+            return NoEffect(schedule.plain_kind, "other-database", reference["name"].origin, meant_for="backup")
     return _unscheduled_verdict(destination)
 
 

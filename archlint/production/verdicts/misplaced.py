@@ -16,8 +16,10 @@ from archlint.production.workloads import SCALED, WORKING, Workload
 
 _PROBES = ("livenessProbe", "readinessProbe", "startupProbe")
 _ROWS = {place: [key.partition("=") for key in keys.split()] for place, keys in rows_of("safeguard_keys.tsv")}
-_KEYS = {place: tuple(key for key, _, _ in keys) for place, keys in _ROWS.items()}
-_PROPER_PLACES = {key: place for place, keys in reversed(_KEYS.items()) for key in keys} | {"resources": "a container"}
+_KEYS_BY_PLACE = {place: tuple(key for key, _, _ in keys) for place, keys in _ROWS.items()}
+_PROPER_PLACES = {key: place for place, keys in reversed(_KEYS_BY_PLACE.items()) for key in keys} | {
+    "resources": "a container"
+}
 _DEFAULTS = {key: default for keys in _ROWS.values() for key, _, default in keys if default}
 _TYPO_SIMILARITY = 0.9
 """The ratio of difflib that allows one missing or wrong letter."""
@@ -25,50 +27,64 @@ _TYPO_SIMILARITY = 0.9
 
 def misplaced_keys(workload: Workload) -> Iterator[NoEffect]:
     """Yield a verdict for each safeguard key of a workload that is misplaced, misspelt or repeated."""
-    if f"a {workload.kind}" not in _KEYS or workload.is_partial:
+    is_known_kind = f"a {workload.kind}" in _KEYS_BY_PLACE
+    if not is_known_kind or workload.is_partial:
         return
     places = list(_places(workload))
-    candidates = [(place, mapping) for place, mapping in places if mapping or place != "a probe"]
-    filled = [
-        (key, bool(mapping[key]))
-        for place, mapping in candidates
-        for key in _KEYS.get(place, ())
-        if _PROPER_PLACES[key] == place
-    ]
-    # The keys that are set in every place where they belong.
-    in_place = {key for key, is_set in filled if is_set} - {key for key, is_set in filled if not is_set}
+    in_place = _keys_set_wherever_they_belong(places)
     for place, mapping in places:
-        valid_keys = _KEYS.get(place, ())
+        valid_keys = _KEYS_BY_PLACE.get(place, ())
         for key, part in mapping.items():
-            if key in valid_keys and key not in mapping.value.repeated:  # most keys: nothing below them is walked
+            if key in valid_keys and key not in mapping.value.repeated:
                 continue
             if not part.value or not is_certain(part):
                 continue
             if key in valid_keys:
-                # A template may print a value after its own default, to override it.
+                # A template may repeat a key on purpose, to override its own default with a value from another file.
                 if part.file is workload.item.file:
                     yield NoEffect(key, "repeated", part.origin)
             elif key in _DEFAULTS and part.text() == _DEFAULTS[key]:
+                continue  # it would change nothing in the right place either
+            elif key in _PROPER_PLACES:
+                if _misplacement_matters(key, workload, in_place):
+                    intended = _intended_key(key, valid_keys, workload)
+                    yield NoEffect(key, "unknown-key", mapping.written_key(key), intended)
+                    break  # the following keys share its wrong indentation
+            else:
+                similar = get_close_matches(key, valid_keys, n=1, cutoff=_TYPO_SIMILARITY)
+                if similar and not mapping[similar[0]]:
+                    yield NoEffect(key, "unknown-key", mapping.written_key(key), similar[0])
+
+
+def _keys_set_wherever_they_belong(places: list[tuple[str, Part]]) -> set[str]:
+    """Return the safeguard keys that are set in each of their proper places, such as in every container."""
+    present = set()
+    missing = set()
+    for place, mapping in places:
+        if place == "a probe" and not mapping:  # a probe that isn't declared lacks no key
+            continue
+        for key in _KEYS_BY_PLACE.get(place, ()):
+            if _PROPER_PLACES[key] != place:
                 continue
-            elif key in _PROPER_PLACES and _is_missed(key, workload, in_place):
-                yield NoEffect(key, "unknown-key", mapping.written_key(key), _intended_key(key, valid_keys, workload))
-                break  # the following keys share its wrong indentation
-            elif (
-                key not in _PROPER_PLACES
-                and (similar := get_close_matches(key, valid_keys, 1, _TYPO_SIMILARITY))
-                and not mapping[similar[0]]
-            ):
-                yield NoEffect(key, "unknown-key", mapping.written_key(key), similar[0])
+            if mapping[key]:
+                present.add(key)
+            else:
+                missing.add(key)
+    return present - missing
 
 
-def _is_missed(key: str, workload: Workload, in_place: set[str]) -> bool:
+def _misplacement_matters(key: str, workload: Workload, in_place: set[str]) -> bool:
     """Return whether a misplaced key matters: the workload's kind uses it, and it is not in all its proper places."""
-    home = _PROPER_PLACES[key]
-    if home in ("a CronJob", "a Job"):
-        return workload.kind in WORKING and key not in in_place
-    if home in ("a Deployment", "a StatefulSet", "the pod"):
-        return key not in in_place and (workload.kind in SCALED or home == "the pod")
-    return key not in in_place
+    if key in in_place:
+        return False
+    proper_place = _PROPER_PLACES[key]
+    runs_to_completion = workload.kind in WORKING
+    has_replicas = workload.kind in SCALED
+    if proper_place in ("a CronJob", "a Job"):
+        return runs_to_completion
+    if proper_place in ("a Deployment", "a StatefulSet"):
+        return has_replicas
+    return True
 
 
 def _intended_key(key: str, valid_keys: tuple[str, ...], workload: Workload) -> str | None:
@@ -76,9 +92,10 @@ def _intended_key(key: str, valid_keys: tuple[str, ...], workload: Workload) -> 
     home = _PROPER_PLACES[key]
     if home in ("a Deployment", "a StatefulSet"):
         home = f"a {workload.kind}"
-        if key not in _KEYS[home]:
+        if key not in _KEYS_BY_PLACE[home]:
             # Match on the ending, so that `strategy` and `updateStrategy` suggest each other.
-            return next((other for other in valid_keys if other.lower().endswith(key[-8:].lower())), None)
+            ending = key[-len("strategy") :].lower()
+            return next((other for other in valid_keys if other.lower().endswith(ending)), None)
     return f"the {key} field in {home}"
 
 
@@ -90,13 +107,24 @@ def _places(workload: Workload) -> Iterator[tuple[str, Part]]:
     spec = workload.item.spec
     pod = workload.pod
     strategy = spec["strategy" if workload.kind == "Deployment" else "updateStrategy"]
-    yield from ((f"a {workload.kind}", spec), ("the pod", pod), ("affinity", pod["affinity"]))
-    yield from (("the strategy", strategy), ("rollingUpdate", strategy["rollingUpdate"]))
-    yield from (("", part) for part in (workload.item.part, workload.template, spec["jobTemplate"]))
+    yield f"a {workload.kind}", spec
+    yield "the pod", pod
+    yield "affinity", pod["affinity"]
+    yield "the strategy", strategy
+    yield "rollingUpdate", strategy["rollingUpdate"]
+    for part in (workload.item.part, workload.template, spec["jobTemplate"]):
+        yield "", part
     yield "a Job", spec.at("jobTemplate", "spec")
     for container in workload.containers:
-        yield from (("a container", container), *((key, container[key]) for key in ("resources", "lifecycle")))
-        yield from (("requests or limits", container["resources"][key]) for key in _KEYS["resources"])
-        for probe in (container[key] for key in _PROBES):
-            yield from (("a probe", probe), ("", probe.first("httpGet", "tcpSocket", "exec", "grpc")))
-        yield from (("", item) for key in ("ports", "env", "volumeMounts") for item in container[key].each())
+        yield "a container", container
+        yield "resources", container["resources"]
+        yield "lifecycle", container["lifecycle"]
+        for key in _KEYS_BY_PLACE["resources"]:
+            yield "requests or limits", container["resources"][key]
+        for key in _PROBES:
+            probe = container[key]
+            yield "a probe", probe
+            yield "", probe.first("httpGet", "tcpSocket", "exec", "grpc")
+        for key in ("ports", "env", "volumeMounts"):
+            for item in container[key].each():
+                yield "", item

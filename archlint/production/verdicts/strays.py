@@ -26,6 +26,7 @@ class Strays(Generic[W]):
     def __init__(self, pods: Labelled[W], objects: Objects, *, is_all_read: bool) -> None:
         self._pods = pods
         self._is_all_read = is_all_read
+        # Placeholder names or duplicate objects show that the files are still templates or patches.
         self._is_rendered = not objects.templates and not objects.twice
 
     def autoscaler(self, item: Object, is_scaled: Callable[[W], object]) -> tuple[W, NoEffect] | None:
@@ -71,18 +72,21 @@ class Strays(Generic[W]):
             if selects_nothing and names_own_pods and not term.first("namespaces", "namespaceSelector"):
                 yield NoEffect("podAntiAffinity", "selects-nothing", term["labelSelector"].origin)
 
-    def _intended_workload(self, item: Object, names: Sequence[str], is_free: Callable[[W], bool]) -> W | None:
-        """Return the free workload with the safeguard's name, or else the shortest-named that resembles `names`.
+    def _intended_workload(
+        self, safeguard: Object, names: Sequence[str], lacks_safeguard: Callable[[W], bool]
+    ) -> W | None:
+        """Return the workload that a safeguard, such as an autoscaler, was probably meant for, or None.
 
-        Returns None if there is none. Where pods may come from elsewhere, `names` count only in the same file.
+        Among those that lack one, prefer the safeguard's namesake, and then the shortest name that resembles `names`.
+        If some files weren't read, the real target may be there, so a resemblance only counts in the same file.
         """
-        free = [
+        unprotected = [
             workload
-            for workload in self._pods.selected(item.namespace, Selector({}))
-            if self._is_fully_known(workload) and is_free(workload)
+            for workload in self._pods.selected(safeguard.namespace, Selector({}))
+            if self._is_fully_known(workload) and lacks_safeguard(workload)
         ]
-        same_name = [workload for workload in free if workload.item.name == item.name]
-        nearby = (workload for workload in free if self._is_all_read or workload.item.file is item.file)
+        same_name = [workload for workload in unprotected if workload.item.name == safeguard.name]
+        nearby = (workload for workload in unprotected if self._is_all_read or workload.item.file is safeguard.file)
         fitting = same_name or [workload for workload in nearby if self._resembles(workload, names)]
         return min(fitting, key=lambda workload: len(workload.item.name), default=None)
 

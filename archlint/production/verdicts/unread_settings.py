@@ -18,7 +18,7 @@ def unread_by_image(program: Program, programs: Sequence[Program]) -> Iterator[N
     """Yield a verdict for each variable of a program that its well-known image does not read."""
     image = re.split("[:@]", program.image.removeprefix("docker.io/").removeprefix("library/"))[0]
     words = (*(program.entrypoint or ()), *(program.command or ()))
-    # A script may read any variable.
+    # A custom build, a shell command or a database init script may read any variable.
     if program.build or program_name(words).endswith("sh") or any("initdb" in mount.target for mount in program.mounts):
         return
     for verdict in _unread_variables("image", image, program.environment, words):
@@ -48,17 +48,21 @@ def _rows(kind: str) -> Iterator[list[str]]:
     return (row for row in rows_of("unread_settings.tsv") if row[0] == kind)
 
 
-def _unread_variables(kind: str, reader: str, environment: Environment, words: Sequence[Value]) -> Iterator[NoEffect]:
+def _unread_variables(kind: str, reader: str, environment: Environment, command: Sequence[Value]) -> Iterator[NoEffect]:
     """Yield a verdict for each variable that the table says `reader`, an image or a program, does not read."""
-    for _, row_reader, names, value_pattern, *advice in _rows(kind):
-        if row_reader != reader or not all(word.is_known for word in words):
+    for _, row_reader, name_pattern, value_pattern, *advice in _rows(kind):
+        if row_reader != reader or not all(word.is_known for word in command):
             continue
         # The value may still reach the program, on its command line or in a variable that it does read.
-        working_variables = map(environment.variables.get, (advice[0], *_JVM_OPTION_VARIABLES))
-        passed = " ".join(word.text for word in (*words, *working_variables) if word)
+        working_alternative = advice[0]
+        working_variables = map(environment.variables.get, (working_alternative, *_JVM_OPTION_VARIABLES))
+        text_that_is_read = " ".join(word.text for word in (*command, *working_variables) if word)
         for name, value in environment.variables.items():
-            if not re.fullmatch(names, name) or not value.is_known:
+            if not re.fullmatch(name_pattern, name) or not value.is_known:
                 continue
             match = re.search(value_pattern, value.text)
-            if match and match[0] not in passed and name not in passed:
+            if match is None:
+                continue
+            is_passed_on = match.group() in text_that_is_read or name in text_that_is_read
+            if not is_passed_on:
                 yield NoEffect(name, "not-read", value.origin, *advice)

@@ -34,32 +34,45 @@ def unread_values(charts: Mapping[str, RenderedChart], workloads: Iterable[Workl
 
 def _verdicts_of_release(chart: RenderedChart, workloads: Sequence[Workload]) -> Iterator[tuple[Workload, NoEffect]]:
     """Yield the workload and the verdict for each unread or repeated safeguard in the values of one release."""
-    entered = sections_of(chart.read) | chart.read
+    partly_read = sections_of(chart.read) | chart.read
     for layer in chart.layers:
-        for path, part, because in _unread_safeguards(layer, (), chart.read, entered):
+        for path, part, because in _unread_safeguards(layer, (), chart.read, partly_read):
             workload = _owner(path, chart, workloads)
-            read_paths = _same_safeguard(path, chart.read) if because == "not-in-chart" else []
-            if workload is None or (len(read_paths) == 1 and layer.at(*read_paths[0])):
-                continue  # it is not for these workloads, or a leftover next to the key that works
-            rendered = [
-                setting.value
-                for other in workloads
-                for setting in _values_under_keys(other.item.part, _SYNONYMS[path[-1]])
-            ]
-            is_replaced = part.value in rendered or (rendered and layer is chart.defaults)
-            is_default_count = part.value == 1 and workload.item.spec["replicas"].integer() in (None, 1)
-            if because == "not-in-chart" and (
-                is_replaced or (is_default_count and path[-1] in _SAFEGUARDS["replicas"])
-            ):
-                continue  # the workload gets this value anyway, or the templates override a chart default
-            instead = ".".join(read_paths[0]) if len(read_paths) == 1 else None
+            if workload is None:
+                continue
+            instead = None
+            if because == "not-in-chart":
+                working_paths = _same_safeguard(path, chart.read)
+                if len(working_paths) == 1:
+                    if layer.at(*working_paths[0]):
+                        continue  # it is a leftover next to the key that works
+                    instead = ".".join(working_paths[0])
+                if _is_harmless(path[-1], part, workload, workloads, is_chart_default=layer is chart.defaults):
+                    continue
             yield workload, NoEffect(".".join(path), because, part.origin, instead)
 
 
+def _is_harmless(
+    key: str, unread: Part, owner: Workload, workloads: Sequence[Workload], *, is_chart_default: bool
+) -> bool:
+    """Return whether the workloads get an unread value anyway, or it is a chart default that the templates override."""
+    rendered = [
+        setting.value for workload in workloads for setting in _values_under_keys(workload.item.part, _SYNONYMS[key])
+    ]
+    if unread.value in rendered or (rendered and is_chart_default):
+        return True
+    asks_for_one_replica = key in _SAFEGUARDS["replicas"] and unread.value == 1
+    return asks_for_one_replica and owner.item.spec["replicas"].integer() in (None, 1)  # 1 is the default
+
+
 def _owner(path: Path, chart: RenderedChart, workloads: Sequence[Workload]) -> Workload | None:
-    """Return the workload that a value is for; None for a value of another chart or of a section that is off."""
+    """Return the workload that a value is for; None for a value of another chart or of a section that is off.
+
+    That is the workload whose name contains the value's top-level key, or else the first workload.
+    """
     values = chart.values
-    if path[0] in chart.foreign:
+    keys_of_other_charts = chart.foreign
+    if path[0] in keys_of_other_charts:
         return None
     if any(chart.is_off(values.at(*path[:end])) for end in range(1, len(path) + 1)):
         return None
@@ -69,7 +82,7 @@ def _owner(path: Path, chart: RenderedChart, workloads: Sequence[Workload]) -> W
     for workload in workloads:
         if path[0].lower() in workload.item.name:
             return workload
-    is_section_of_other_chart = any(values.at(key, *section) for key in chart.foreign)
+    is_section_of_other_chart = any(values.at(key, *section) for key in keys_of_other_charts)
     return None if is_section_of_other_chart else workloads[0]
 
 
@@ -83,11 +96,11 @@ def _values_under_keys(part: Part, keys: Sequence[str]) -> Iterator[Part]:
 
 
 def _unread_safeguards(
-    values: Part, section_path: Path, read: set[Path], entered: set[Path]
+    values: Part, section_path: Path, read: set[Path], partly_read: set[Path]
 ) -> Iterator[tuple[Path, Part, str]]:
     """Yield the path, value and reason ("repeated" or "not-in-chart") of each safeguard value without effect.
 
-    Only sections that the chart knows are searched.
+    `read` has the paths that templates read, including all below them. `partly_read` has the sections above those.
     """
     for key, part in values.items():
         path = (*section_path, key)
@@ -95,18 +108,24 @@ def _unread_safeguards(
         # A value with an anchor may be read under another key.
         if not part.value or part.is_unknown or written.file.text.startswith("&", written.start):
             continue
-        is_written = values.value.files is None  # a template may print values after others to override them
-        if key in _SYNONYMS and key in values.value.repeated and is_written:
+        is_safeguard = key in _SYNONYMS
+        # In a mapping that is assembled from several files, a repeated key may be a deliberate override.
+        is_from_one_file = values.value.files is None
+        if is_safeguard and key in values.value.repeated and is_from_one_file:
             yield path, part, "repeated"
-        elif path in entered or any(path[:end] in read for end in range(len(path))):
-            yield from _unread_safeguards(part, path, read, entered)
-        elif key in _SYNONYMS:
+        elif path in partly_read or any(path[:end] in read for end in range(len(path))):
+            yield from _unread_safeguards(part, path, read, partly_read)
+        elif is_safeguard:
             yield path, part, "not-in-chart"
 
 
 def _same_safeguard(path: Path, read: set[Path]) -> list[Path]:
     """Return the paths at which the chart reads the same safeguard: those in the same section, or else all."""
-    read_paths = {
-        other[: index + 1] for other in read for index, step in enumerate(other) if step in _SYNONYMS[path[-1]]
-    }
-    return sorted(other for other in read_paths if other[:-1] == path[:-1]) or sorted(read_paths)
+    synonyms = _SYNONYMS[path[-1]]
+    matches = set()
+    for read_path in read:
+        for length, key in enumerate(read_path, start=1):
+            if key in synonyms:
+                matches.add(read_path[:length])
+    in_same_section = [match for match in matches if match[:-1] == path[:-1]]
+    return sorted(in_same_section or matches)

@@ -39,18 +39,21 @@ def open_limits(analyses: Analyses, to: float, *, zone_loss: bool = False) -> li
     """
     ceilings = OpenCeilings(analyses, zone_loss=zone_loss)
     all_open = [ceiling for component in _all_components(analyses) for ceiling in ceilings.of(component)]
-    # The size of a key has a row of its own, and does not follow the load.
-    all_open = [ceiling for ceiling in all_open if (ceiling.missing, ceiling.unit) != ("key", "B")]
-    reachable = [
-        ceiling for ceiling in all_open if ceiling.missing not in ("key", "writes") or ceiling.load * to > ceiling.limit
-    ]
+    reachable = []
+    for ceiling in all_open:
+        is_size_of_key = ceiling.missing == "key" and ceiling.unit == "B"
+        if is_size_of_key:  # it is reported separately, and doesn't grow with the load
+            continue
+        gets_unknown_share = ceiling.missing in ("key", "writes")
+        if not gets_unknown_share or ceiling.load * to > ceiling.limit:
+            reachable.append(ceiling)
     return [
         OpenLimit(
             ceiling.component.label,
             route_of(ceiling.at, ceiling.field),
             ceiling.threshold,
             _condition(ceiling, zone_loss=zone_loss),
-            bool(ceiling.load or analyses.load.at_least(ceiling.component)),
+            loaded=bool(ceiling.load or analyses.load.at_least(ceiling.component)),
         )
         for ceiling in sorted(reachable, key=_typical_headroom)
         if math.isfinite(ceiling.threshold) and not _is_fast_enough(ceiling)
@@ -69,15 +72,19 @@ def _is_fast_enough(ceiling: OpenCeiling) -> bool:
     if ceiling.missing != "rate" or not isinstance(ceiling.at, Consume):
         return False
     seconds = stated(ceiling.at.consumer.spec, "capacity.service_time")
-    return isinstance(seconds, float | int) and seconds * ceiling.threshold <= 1
+    needed_rate = ceiling.threshold
+    return isinstance(seconds, float | int) and seconds * needed_rate <= 1
 
 
 def _typical_headroom(ceiling: OpenCeiling) -> float:
-    """Return the ratio of capacity to demand, assuming a typical number for the missing value."""
+    """Return the ratio of capacity to demand, assuming a typical number for the missing value.
+
+    `ceiling.missing` is the kind of value that isn't set, and `threshold` is the value that would reach the limit.
+    """
     # These have no typical value, so they sort last.
     if ceiling.missing in ("key alone", "largest"):
         return math.inf
-    if ceiling.missing == "writes":
+    if ceiling.missing == "writes":  # assume that every request writes
         return ceiling.limit / ceiling.load
     typical = _TYPICAL_VALUES[ceiling.missing]
     # For a consumer's rate, higher is better. For the other values, lower is better.

@@ -14,7 +14,7 @@ from archlint.engine.findings.places import route_of
 from archlint.engine.running.subsumption import Place, elements_concerned, place_of
 from archlint.plugin import Finding, show
 from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuilder, Resource, finite
-from archlint.queries.bottlenecks.probes import ABOVE, FindingKey
+from archlint.queries.bottlenecks.probes import JUST_ABOVE, FindingKey
 from archlint.queries.bottlenecks.sweep import Crossing, Sweep
 from archlint.records import replace
 from archlint.system.elements import Component
@@ -53,7 +53,8 @@ def limits_of_checks(sweep: Sweep, builder: LimitBuilder, known: Iterable[Findin
     for crossing in _root_causes(sorted(sweep.crossings(known), key=lambda crossing: crossing.multiple.at), sweep):
         finding = crossing.raised.finding
         code = crossing.raised.check.code
-        key = finding.field if code == "LIM170" else finding.key  # LIM170: only each field's lowest limit
+        # The lowest limit of each key wins. LIM170 can report several limits on one field, which share a row.
+        key = finding.field if code == "LIM170" else finding.key
         resource, name = _resource_of(crossing)
         limit = crossing_limit(crossing, resource, sweep, builder, resource_name=name)
         limits.setdefault((place_of(finding.at), RESOURCES[code], key), limit)
@@ -84,10 +85,10 @@ def _places(crossing: Crossing) -> list[Place]:
 def _explains(cause: Crossing, other: Crossing, sweep: Sweep) -> bool:
     """Return whether `cause` is already reported at the load where `other` starts, and accounts for that finding.
 
-    A finding that names the keys that it explains does not explain other keys.
+    A finding's `explains` lists the keys of the findings that it accounts for. If either is empty, it matches all.
     """
     # A limit that is exceeded at any load is tested at today's load.
-    multiple = other.multiple.at * ABOVE if other.multiple.by_load else 1.0
+    multiple = other.multiple.at * JUST_ABOVE if other.multiple.by_load else 1.0
     key = other.raised.finding.key
     reported = sweep.probe(cause.raised.check.code, cause.raised.subject).at(multiple).values()
     return any(not raised.finding.explains or not key or key in raised.finding.explains for raised in reported)
@@ -98,7 +99,8 @@ def _resource_of(crossing: Crossing) -> tuple[str, str]:
     finding = crossing.raised.finding
     code = crossing.raised.check.code
     resource = RESOURCES[code]
-    if finding.key and code.startswith("LIM00"):
+    is_documented_limit = code.startswith("LIM00")
+    if finding.key and is_documented_limit:
         # The key is a catalogue ID, or the name of a ceiling, which may have several words.
         identifier, *words = finding.key.split(" ")
         limit_name = identifier.rpartition("/")[2].replace("_", " ")
@@ -116,26 +118,33 @@ def crossing_limit(
     finding = crossing.raised.finding
     code = crossing.raised.check.code
     limit = builder.build(finding.at, finding.field, resource, crossing.multiple, code)
-    enough = ""
-    if crossing.is_of_today and limit.at < 1:
-        for clear in finding.clears:
-            if clear.field == finding.field and clear.at in (None, finding.at):
-                enough = clear.text
-                break
-    capacity = _capacity_text(finding.at.component) if code == "LAW130" else ""
+    is_exceeded_today = crossing.is_of_today and limit.at < 1
+    enough = _value_that_clears(finding) if is_exceeded_today else ""
+    is_overload = code == "LAW130"
+    capacity = _capacity_text(finding.at.component) if is_overload else ""
     amount = capacity or _limit_text(finding)
-    quotas = (route_of(fix.at or finding.at, fix.field) for fix in finding.clears if fix.field.startswith("limits"))
-    note = _hidden_load_note(limit, sweep.hidden_load(crossing.raised, limit.at * ABOVE)) or limit.note
+    quota_fields = (
+        route_of(fix.at or finding.at, fix.field) for fix in finding.clears if fix.field.startswith("limits")
+    )
+    note = _hidden_load_note(limit, sweep.hidden_load(crossing.raised, limit.at * JUST_ABOVE)) or limit.note
     return replace(
         limit,
         used=finite(_used_today(crossing, resource, sweep)),
         limit=amount,
         enough=enough,
-        quota=next(quotas, ""),
+        quota=next(quota_fields, ""),
         note=note,
         _resource_name=resource_name,
         _is_sized_by_check=bool(enough),
     )
+
+
+def _value_that_clears(finding: Finding) -> str:
+    """Return the value for the finding's own field that would resolve it, or "" if it suggests none."""
+    for fix in finding.clears:
+        if fix.field == finding.field and fix.at in (None, finding.at):
+            return fix.text
+    return ""
 
 
 def _used_today(crossing: Crossing, resource: str, sweep: Sweep) -> float:

@@ -16,7 +16,7 @@ from archlint.analysis.load.connections.callers import pooler_of
 from archlint.engine.findings.places import route_of
 from archlint.engine.running.outcomes import Raised
 from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuilder
-from archlint.queries.bottlenecks.probes import ABOVE, BELOW, Multiple, multiple_of
+from archlint.queries.bottlenecks.probes import JUST_ABOVE, JUST_BELOW, Multiple, multiple_of
 from archlint.queries.bottlenecks.sweep import Sweep
 from archlint.records import replace
 from archlint.system.elements import Component, stated
@@ -33,6 +33,7 @@ def limit_of_connections(store: Component, sweep: Sweep, builder: LimitBuilder) 
         None if store.kind == "network" else _pool_limit(store, sweep, builder),
         _measured_peak_limit(store, sweep, builder),
     )
+    # A limit that is exceeded at any load (`by_load` is false) comes first.
     return min(filter(None, limits), key=lambda limit: (limit.by_load, limit.at), default=None)
 
 
@@ -101,8 +102,10 @@ def _pool_limit(store: Component, sweep: Sweep, builder: LimitBuilder) -> Capaci
     if crowding is None:
         return None
     multiple, at_limit = crowding
+    max_connections = at_limit.most
     is_exceeded = multiple.at < 1
     declares_limit = stated(store.spec, "connections.max") is not None
+    # LIM002 reports a technology's default limit that is exceeded at any load. LAW022 reports the other cases.
     code = "LAW022" if at_limit.by_load or declares_limit else "LIM002"
     limit = builder.build(store, "", "connections", multiple, code)
 
@@ -119,21 +122,27 @@ def _pool_limit(store: Component, sweep: Sweep, builder: LimitBuilder) -> Capaci
         if at_limit.replicas > 1:
             note = _replica_limit_note(store, at_limit)
 
-    breakdown = f"{(pooler or call.caller).label} {at_limit.replicas} x {at_limit.caller.size}"
-    if at_limit.others:
-        breakdown += f" + {at_limit.others}"
+    breakdown = _connection_breakdown(pooler or call.caller, at_limit)
     # `opened` counts all replicas that today's load needs, and `held` only those that can run.
     connections = today.opened if is_exceeded else today.held
     return replace(
         limit,
-        used=connections / at_limit.most if at_limit.most else None,
+        used=connections / max_connections if max_connections else None,
         field=field,
-        limit=f"{at_limit.most} ({breakdown})",
+        limit=f"{max_connections} ({breakdown})",
         enough=str(sufficient_pool_size or ""),
         by_replicas=True,
         note=note,
-        _amount=str(at_limit.most),
+        _amount=str(max_connections),
     )
+
+
+def _connection_breakdown(client: Component, at_limit: Crowded) -> str:
+    """Return a text such as "web 7 x 20 + 50": replicas times pool size, plus the connections of other callers."""
+    breakdown = f"{client.label} {at_limit.replicas} x {at_limit.caller.size}"
+    if at_limit.others:
+        breakdown += f" + {at_limit.others}"
+    return breakdown
 
 
 def _replica_limit_note(store: Component, at_limit: Crowded) -> str:
@@ -143,7 +152,10 @@ def _replica_limit_note(store: Component, at_limit: Crowded) -> str:
         f"'{store.label}' allows {at_limit.most} connections, enough for {at_limit.replicas} '{caller.label}' replicas"
     )
     for other in at_limit.callers:
-        if other is not at_limit.caller and other.each and other.replicas(at_limit.at) > other.most:
+        if other is at_limit.caller or not other.each:  # without a rate per replica, its count is fixed
+            continue
+        needs_more_than_max_replicas = other.replicas(at_limit.at) > other.most
+        if needs_more_than_max_replicas:
             return f"{note} once other callers have been scaled beyond their declared replicas for that load"
     return note
 
@@ -158,23 +170,24 @@ def _first_crowding(store: Component, today: Crowded, sweep: Sweep) -> tuple[Mul
 
     `today` assumes that all load grows in proportion. It may grow more slowly, but never faster.
     """
+    max_connections = today.most
 
     @cache
     def use(multiple: float) -> float:
         """Return the share of the store's connections that are open at a multiple of the load."""
         # Add half a connection, because exactly as many as the store accepts still fit.
-        return sweep.read(multiple, lambda analyses: opened_at_peak(store, analyses.load)) / (today.most + 0.5)
+        return sweep.read(multiple, lambda analyses: opened_at_peak(store, analyses.load)) / (max_connections + 0.5)
 
     if not today.by_load:  # even the minimum replicas open too many
         return Multiple(today.at, by_load=False), today
     # Skip the search if the limit is crossed exactly where proportional growth predicts.
-    if today.at and is_over(use(today.at * ABOVE)) and not is_over(use(today.at * BELOW)):
+    if today.at and is_over(use(today.at * JUST_ABOVE)) and not is_over(use(today.at * JUST_BELOW)):
         return Multiple(today.at), today
-    start = multiple_of(use, sweep.end)
-    if start is None:
+    saturation = multiple_of(use, sweep.end)
+    if saturation is None:
         return None
-    if not start.by_load:
-        share_that_fits = today.most / today.opened
+    if not saturation.by_load:
+        share_that_fits = max_connections / today.opened
         return Multiple(share_that_fits, by_load=False), today
-    at_limit = sweep.read(start.at, lambda analyses: crowded(store, analyses.load, ABOVE, analyses.measures))
-    return start, at_limit or today
+    at_limit = sweep.read(saturation.at, lambda analyses: crowded(store, analyses.load, JUST_ABOVE, analyses.measures))
+    return saturation, at_limit or today

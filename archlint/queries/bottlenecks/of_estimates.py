@@ -40,5 +40,7 @@ def estimated_limit_without_a_zone(component: Component, sweep: Sweep, builder: 
 
 def _capacity_text(estimate: Estimate) -> str:
     """Return the estimated rate, or "" if several kinds of load share the capacity."""
-    is_shared = exceeds(estimate.busy, estimate.load / estimate.usual)
-    return "" if is_shared else show(estimate.usual, UNITS[estimate.kind])
+    typical_capacity = estimate.usual
+    total_utilisation = estimate.busy
+    is_shared = exceeds(total_utilisation, estimate.load / typical_capacity)
+    return "" if is_shared else show(typical_capacity, UNITS[estimate.kind])

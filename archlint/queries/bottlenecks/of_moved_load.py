@@ -51,10 +51,12 @@ def moved_loads(sweep: Sweep) -> Iterator[MovedLoad]:
     domains = dict.fromkeys(domain for part in model.losses.components for domain in model.losses.shares(part))
     for zone in (domain for domain in domains if domain.kind == "zone"):
         state = cascade(model, Loss(domains=frozenset({zone})), follow=False)
-        uses_at = cache(partial(sweep.read, getter=partial(uses, state)))
-        for component, added in Contention(model, state.loss, state.answers, state.refused).added.items():
+        uses_after_loss = partial(uses, state)
+        uses_at_multiple = cache(partial(sweep.read, getter=uses_after_loss))
+        added_rates = Contention(model, state.loss, state.answers, state.refused).added
+        for component, added in added_rates.items():
             if added > 0 and not state.answers.is_down(component):
-                yield MovedLoad(component, zone.quoted_label, added, uses_at)
+                yield MovedLoad(component, zone.quoted_label, added, uses_at_multiple)
 
 
 def limit_of_moved_load(moved: MovedLoad, sweep: Sweep, builder: LimitBuilder) -> CapacityLimit | None:

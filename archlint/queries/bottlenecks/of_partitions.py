@@ -6,7 +6,7 @@ A run at the highest load may miss these: there, an average partition is full to
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from functools import cache, partial
 
 from archlint.analysis.analyses import Analyses
@@ -18,7 +18,7 @@ from archlint.engine.running.subsumption import place_of
 from archlint.plugin import show
 from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuilder, Resource, keep_first
 from archlint.queries.bottlenecks.of_checks import crossing_limit
-from archlint.queries.bottlenecks.probes import ABOVE, exposure, multiple_of
+from archlint.queries.bottlenecks.probes import JUST_ABOVE, Multiple, exposure, multiple_of
 from archlint.queries.bottlenecks.sweep import Crossing, Sweep
 from archlint.records import replace
 from archlint.system.elements import Cache, Component, Consume, Datastore, Topic, given
@@ -46,7 +46,7 @@ def hot_partitions_without_a_zone(sweep: Sweep, builder: LimitBuilder) -> Iterat
             return as_hot_partition(given(consumer_usage(consume, analyses.load, LARGEST_ZONE)), analyses.load).used
 
     for consume in (consume for system in sweep.today.systems.values() for consume in system.consumes):
-        healthy = consumer_usage(consume, sweep.today.load, None)
+        healthy = consumer_usage(consume, sweep.today.load, loss=None)
         after_loss = consumer_usage(consume, sweep.today.load, LARGEST_ZONE)
         if not healthy or not after_loss or not after_loss.peak:
             continue
@@ -76,7 +76,7 @@ def repeated_hot_partitions(topic: Topic, limits: Mapping[Resource, CapacityLimi
     for key, limit in limits.items():
         place, resource, _ = key
         is_hot_partition = resource == _RESOURCES["LAW080"] and place == place_of(topic)
-        if is_hot_partition and limit.at * ABOVE >= lowest_consumer_limit:
+        if is_hot_partition and limit.at * JUST_ABOVE >= lowest_consumer_limit:
             redundant.append(key)
     return redundant
 
@@ -98,10 +98,19 @@ def _crossings(component: Component, sweep: Sweep) -> Iterator[Crossing]:
         start = multiple_of(partial(use, position), sweep.end) if used_today else None
         if start is None or not start.by_load:
             continue
-        for code in _RESOURCES:
-            probe = sweep.probe(code, component)
-            for key, raised in probe.at(start.at * ABOVE).items():
-                # Below the limit, the check may report the same key for its share, with another exposure.
-                if math.isclose(exposure(raised), use(position, start.at * ABOVE), rel_tol=ABOVE - 1):
-                    raised_today = probe.at(1.0).get(key) if start.at < 1 else None
-                    yield Crossing(start, used_today, raised_today or raised, is_of_today=raised_today is not None)
+        yield from _reported_crossings(component, sweep, start, used_today, partial(use, position))
+
+
+def _reported_crossings(
+    component: Component, sweep: Sweep, start: Multiple, used_today: float, use_at: Callable[[float], float]
+) -> Iterator[Crossing]:
+    """Yield a crossing for each finding on the partition that saturates at the load multiple `start`.
+
+    A finding is about that partition if it reports the same utilisation as `use_at` just above that multiple.
+    """
+    for code in _RESOURCES:
+        probe = sweep.probe(code, component)
+        for key, raised in probe.at(start.at * JUST_ABOVE).items():
+            if math.isclose(exposure(raised), use_at(start.at * JUST_ABOVE), rel_tol=JUST_ABOVE - 1):
+                raised_today = probe.at(1.0).get(key) if start.at < 1 else None
+                yield Crossing(start, used_today, raised_today or raised, is_of_today=raised_today is not None)

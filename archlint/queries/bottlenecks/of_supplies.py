@@ -18,7 +18,7 @@ from archlint.engine.running.outcomes import Raised
 from archlint.engine.running.subsumption import place_of
 from archlint.plugin import show
 from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuilder, Resource, finite, keep_first
-from archlint.queries.bottlenecks.probes import ABOVE, BELOW, Multiple, multiple_of
+from archlint.queries.bottlenecks.probes import JUST_ABOVE, JUST_BELOW, FindingKey, Multiple, Probe, multiple_of
 from archlint.queries.bottlenecks.sweep import Sweep
 from archlint.records import replace
 from archlint.system.elements import Component, Consume, Service
@@ -43,22 +43,23 @@ def limits_of_supplies(
 ) -> dict[Resource, CapacityLimit]:
     """Return the capacity limits of a component's workers, pools, memory, ports, bulkheads and consumers.
 
-    With all zones up, these are only those that a run at the highest load may miss: autoscaling has steps, and
-    consumers have two limits.
+    With all zones up, the sweep of the checks finds most limits. This only adds those of autoscaled services and of
+    consumers, which a single run at the highest load may miss.
     """
-    new_connection_limit = sweep.options(component.system, "LAW027" if zone_loss else "LAW026").new_connections
+    port_check = "LAW027" if zone_loss else "LAW026"
+    new_connection_limit = sweep.options(component.system, port_check).new_connections
     limits: dict[Resource, CapacityLimit] = {}
     for curve in usage_curves(component, sweep.growing, new_connection_limit, zone_loss=zone_loss):
         resource = curve.today.resource
         row_name = "capacity" if resource == "rate" else resource
         key = place_of(curve.today.element), row_name, ""
         if key in limits and curve.today.serving:
-            continue  # its limit without a zone comes no later
+            continue  # it already has a limit for the zone loss, which is at least as low
         kind = "consumers" if curve.today.consumes else resource
         # After a zone loss, LAW027 reports every resource except the request rate.
         code = "LAW027" if curve.loss and resource != "rate" else CODES[kind]
         start = _saturation_multiple(curve, code, component, sweep)
-        if start is not None and (start.at < 1 or _proves_room(curve.today)):
+        if start is not None and (start.at < 1 or _is_capacity_reliable(curve.today)):
             keep_first(limits, key, _usage_limit(curve, code, row_name, start, builder))
     return limits
 
@@ -74,7 +75,7 @@ def measured_lags(sweep: Sweep) -> Iterator[Raised]:
                     yield raised
 
 
-def _proves_room(usage: Usage) -> bool:
+def _is_capacity_reliable(usage: Usage) -> bool:
     """Return whether the capacity is reliable enough to report headroom. An upper bound on a consumer's rate isn't."""
     return not isinstance(usage.element, Consume) or isinstance(least_rate_in_group(usage.element), Known)
 
@@ -85,63 +86,81 @@ def _saturation_multiple(curve: UsageCurve, code: str, component: Component, swe
     Where the check knows more than the analysis, such as the length of a queue, the check decides.
     """
     usage = curve.today
-    start = multiple_of(curve.use, sweep.end, curve.steps)
-    if start is None and (curve.loss or usage.resource != "consumers"):
+    predicted = multiple_of(curve.use, sweep.end, curve.steps)
+    # With all zones up, the check on consumers knows a second limit that the curve doesn't show.
+    check_may_find_limit = usage.resource == "consumers" and not curve.loss
+    if predicted is None and not check_may_find_limit:
         return None
-    # LAW133 reports a worker's shared replicas at one of its consumers, so it can't confirm either limit.
-    if code == "LAW027" or (usage.consumes and worker_usage(component, sweep.today.load)):
-        return start
+    is_shortage_after_zone_loss = code == "LAW027"
+    if is_shortage_after_zone_loss:
+        return predicted
+    # If several consumers share a worker's replicas, the check reports only one of them, so it can't confirm each.
+    if usage.consumes and worker_usage(component, sweep.today.load):
+        return predicted
+
     probe = sweep.probe(code, component if curve.loss else usage.element)
     key = code, place_of(usage.element), ""
-    if start is not None and (not start.at or probe.confirms(key, start)):
-        return start
-    if start is not None and usage.is_uneven and key not in probe.at(start.at * BELOW):
-        return start  # a hot key decides, which LAW080 reports
+    if predicted is not None and (not predicted.at or probe.confirms(key, predicted)):
+        return predicted
+    if predicted is not None and usage.is_uneven and key not in probe.at(predicted.at * JUST_BELOW):
+        return predicted  # a hot key sets the limit, and another check (LAW080) reports that
     # The check doesn't confirm the analysis, so search for the load at which the check itself starts to report.
-    if not curve.loss:
-        return multiple_of(partial(probe.use, key), sweep.end, curve.steps)
+    return _first_reported_multiple(curve, probe, key, sweep.end)
+
+
+def _first_reported_multiple(curve: UsageCurve, probe: Probe, key: FindingKey, end: float) -> Multiple | None:
+    """Return the load multiple, up to `end`, at which the probe's check starts to report the finding `key`, or None."""
+    is_zone_lost = bool(curve.loss)
+    if not is_zone_lost:
+        return multiple_of(partial(probe.use, key), end, curve.steps)
 
     def reported(multiple: float) -> float:
         """Return the usage that the check reports, or the curve's if it is overloaded even with all zones up."""
-        return probe.use(key, multiple) if curve.at(multiple, None).used < 1 else curve.use(multiple)
+        with_all_zones = curve.at(multiple, None)
+        return probe.use(key, multiple) if with_all_zones.used < 1 else curve.use(multiple)
 
     # A queue or shedding by priority may move the limit of replicas.
-    start = multiple_of(reported, sweep.end, curve.steps)
+    start = multiple_of(reported, end, curve.steps)
     return start if start is not None and probe.confirms(key, start) else None
 
 
 def _usage_limit(curve: UsageCurve, code: str, resource: str, start: Multiple, builder: LimitBuilder) -> CapacityLimit:
     """Return the capacity limit of a resource, with today's use and the value that would be enough."""
     usage = curve.today
-    if curve.loss and not usage.serving:  # today's only replica stops with its zone
-        usage = replace(usage, serving=curve.at(start.at * ABOVE, curve.loss).serving)
+    if curve.loss and not usage.serving:
+        # Today's only replica is lost with its zone, so count the replicas that survive at the limit instead.
+        usage = replace(usage, serving=curve.at(start.at * JUST_ABOVE, curve.loss).serving)
     used = usage.used
-    note = ""
-    if isinstance(usage.element, Consume):
-        field, enough = _more_consumers(usage.element, usage, curve.loss)
-        if 0 < start.at * used < BELOW:  # the check found a lower limit than the analysis
-            used = 1 / start.at
-    elif isinstance(usage.element, Service) and usage.resource == "rate":
-        overloaded_usage = usage if start.at < 1 else curve.at(start.at * ABOVE, None)
-        field, enough, note = _more_replicas(usage.element, overloaded_usage)
-    elif usage.consumes:
-        field = replica_count_field(usage.consumes[0].consumer)
-        enough = ""
-    else:
-        field = usage.field
-        enough = usage.enough()
+    # The check may find a lower limit than the usage implies. The usage then follows from that limit.
+    if isinstance(usage.element, Consume) and 0 < start.at * used < JUST_BELOW:
+        used = 1 / start.at
+    is_exceeded = start.at < 1
+    field, enough, note = _how_to_raise(usage, curve, start)
     limit = builder.build(usage.element, field, resource, start, code)
     limit = limit.with_note(". ".join(_basis_notes(curve, limit.component)))
     return replace(
         limit,
         used=finite(used),
         limit=f"{show(usage.serving)} x {_amount_of_each(usage)}",
-        enough=enough if start.at < 1 else "",
-        note=note if note and start.at < 1 else limit.note,
-        stops=() if usage.consumes else limit.stops,  # messages wait
+        enough=enough if is_exceeded else "",
+        note=note if note and is_exceeded else limit.note,
+        stops=() if usage.consumes else limit.stops,  # messages queue up, so no flow fails
         _peak_share=finite(usage.used_at_peak) if exceeds(usage.used_at_peak, used) else None,
         _is_of_busiest=usage.imbalance > NOTABLY_UNEVEN,
     )
+
+
+def _how_to_raise(usage: Usage, curve: UsageCurve, start: Multiple) -> tuple[str, str, str]:
+    """Return (field, sufficient value, note) for raising a limit that is reached at `start`. The last two may be ""."""
+    if isinstance(usage.element, Consume):
+        field, enough = _more_consumers(usage.element, usage, curve.loss)
+        return field, enough, ""
+    if isinstance(usage.element, Service) and usage.resource == "rate":
+        overloaded_usage = usage if start.at < 1 else curve.at(start.at * JUST_ABOVE, None)
+        return _more_replicas(usage.element, overloaded_usage)
+    if usage.consumes:
+        return replica_count_field(usage.consumes[0].consumer), "", ""
+    return usage.field, usage.enough(), ""
 
 
 def _basis_notes(curve: UsageCurve, name: str) -> Iterator[str]:
@@ -152,13 +171,15 @@ def _basis_notes(curve: UsageCurve, name: str) -> Iterator[str]:
         yield f"As a group, the {show(usage.serving)} '{name}' consumers are {group:.0%} used at peak"
     if usage.basis.assumes:
         yield f"The consumer limit assumes that {usage.basis.assumes}"
-    if usage.growth is not None and curve.loss and usage.resource == "rate":
-        most = usage.growth.size.most
-        scaled = replace(usage, serving=survivors(usage.growth.service, most, curve.loss))
+
+    autoscaling = usage.growth
+    if autoscaling is not None and curve.loss and usage.resource == "rate":
+        most = autoscaling.size.most
+        scaled = replace(usage, serving=survivors(autoscaling.service, most, curve.loss))
         yield f"'{name}' runs {show(usage.running, 'replicas')} at today's peak, and keeps {show(usage.serving)}"
         if usage.running < most:
             yield f"After autoscaling to `replicas.max`, it keeps {scaled.serving} of {most} ({scaled.used:.0%} used)"
-    elif usage.growth is not None:
+    elif autoscaling is not None:
         counted = f"the {show(usage.running, 'replicas')} of today's peak"
         if curve.loss:
             counted = f"{show(usage.serving)} of {counted}, before autoscaling"
@@ -176,9 +197,11 @@ def _more_replicas(service: Service, usage: Usage) -> tuple[str, str, str]:
     """Return (field, sufficient value, note) for surviving a zone loss. The value and the note may be ""."""
     loss = ZoneLoss.of(service, usage.demand, usage.each, usage.running)
     needed = loss.needed
-    growth = usage.growth
-    if needed and growth and loss.field == "replicas.max":
-        running = replace(growth, size=replace(growth.size, most=needed)).count(1.0)
+    autoscaling = usage.growth
+    if needed and autoscaling and loss.field == "replicas.max":
+        # A higher maximum only helps if the autoscaler would reach it at today's load (a multiple of 1).
+        with_higher_maximum = replace(autoscaling, size=replace(autoscaling.size, most=needed))
+        running = with_higher_maximum.count(1.0)
         if running < needed:
             note = f"'{service.label}' doesn't autoscale far enough. Set `replicas.min` and `replicas.max` to {needed}"
             return loss.field, "", note

@@ -21,16 +21,16 @@ from archlint.system.elements import Element
 WARN_BEFORE_LIMIT = frozenset({"LAW025", "LAW032", "LAW040", "LAW130"})
 """Checks whose warnings compare with a threshold below the limit."""
 
-ONLY_OF_LOAD = frozenset(
+ALWAYS_LOAD_DRIVEN = frozenset(
     {"DEC004", "LAW020", "LAW021", "LAW029", "LAW041", "LAW130", "LIM009", "LIM010", "PRM102", "PRM121"}
 )
 """Checks whose findings count as limits even where less load does not help."""
 
-LEAST = 0.001
+LOWEST_MULTIPLE = 0.001
 """A resource that is over its limit at this multiple does not depend on load, unless it is further over today."""
 
-BELOW = 1 - 2 * WIDTH
-ABOVE = 1 + 2 * WIDTH
+JUST_BELOW = 1 - 2 * WIDTH
+JUST_ABOVE = 1 + 2 * WIDTH
 """Factors for the loads just below and just above a limit, where the check must confirm it."""
 
 FindingKey: TypeAlias = tuple[str, Place, str]
@@ -56,7 +56,8 @@ def multiple_of(use: Use, end: float, steps: Sequence[float] = ()) -> Multiple |
     used_today = use(1.0)
     if used_today == math.inf:  # the limit is 0
         return Multiple(0.0, by_load=False)
-    lowest_multiple = min(LEAST, 0.1 / max(used_today, 1.0))
+    # Start low enough that even a heavily overloaded resource would be only 10% used, if its usage follows the load.
+    lowest_multiple = min(LOWEST_MULTIPLE, 0.1 / max(used_today, 1.0))
     start = onset(use, lowest_multiple, end, steps)
     if start is None:
         return None
@@ -73,7 +74,7 @@ class Probe:
         self._check = check
         self._options = options
         self._subject = subject
-        self._visited: SubjectGroups | None = None
+        self._subject_groups: SubjectGroups | None = None
         self._findings_by_multiple: dict[float, Mapping[FindingKey, Raised]] = {}
         self.fault: Fault | None = None
 
@@ -95,9 +96,10 @@ class Probe:
         return self._findings_by_multiple[multiple]
 
     def _visit(self, analyses: Analyses, outcomes: Outcomes) -> None:
-        self._visited = self._visited or SubjectGroups([self._subject], [self._check])
+        """Run the check on the subject, add its results to `outcomes`, and record a fault if it crashes."""
+        self._subject_groups = self._subject_groups or SubjectGroups([self._subject], [self._check])
         visit = Visit(self._check, analyses, self._options, outcomes)
-        visit.all(self._visited)
+        visit.all(self._subject_groups)
         if visit.failure:
             self.fault = Fault("check", self._check.code, visit.failure)
 
@@ -112,8 +114,8 @@ class Probe:
         If the multiple does not depend on load, return whether the finding appears at the least load.
         """
         if not start.by_load:
-            return key in self.at(LEAST)
-        return key in self.at(start.at * ABOVE) and key not in self.at(start.at * BELOW)
+            return key in self.at(LOWEST_MULTIPLE)
+        return key in self.at(start.at * JUST_ABOVE) and key not in self.at(start.at * JUST_BELOW)
 
 
 def overloads(raised: Iterable[Raised]) -> dict[FindingKey, Raised]:
@@ -130,7 +132,7 @@ def exposure(raised: Raised) -> float:
     if finding.exposure is not None:
         return finding.exposure
     # A limit of 0 leaves the finding without an exposure, but still appears in its evidence.
-    can_be_zero = raised.check.code in (*ONLY_OF_LOAD, "LIM002")
+    can_be_zero = raised.check.code in (*ALWAYS_LOAD_DRIVEN, "LIM002")
     return math.inf if can_be_zero and any(row.value == 0 for row in finding.evidence) else 0.0
 
 
@@ -139,4 +141,5 @@ def _is_overload(raised: Raised) -> bool:
     finding = raised.finding
     check = raised.check
     severity = check.severity if finding.severity is None else finding.severity
-    return (severity == ERROR or check.code not in WARN_BEFORE_LIMIT) and is_over(exposure(raised))
+    is_early_warning = severity != ERROR and check.code in WARN_BEFORE_LIMIT
+    return not is_early_warning and is_over(exposure(raised))

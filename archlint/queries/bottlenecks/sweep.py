@@ -29,9 +29,9 @@ from archlint.engine.trials import analyses_with_multiplier
 from archlint.manifest.load_multiplier import LoadMultiplier
 from archlint.plugin import ERROR, Check
 from archlint.queries.bottlenecks.probes import (
-    ABOVE,
-    BELOW,
-    ONLY_OF_LOAD,
+    ALWAYS_LOAD_DRIVEN,
+    JUST_ABOVE,
+    JUST_BELOW,
     FindingKey,
     Multiple,
     Probe,
@@ -45,7 +45,7 @@ from archlint.system.elements import Element, System
 T = TypeVar("T")
 
 _LIMITS = ("LIM001", "LIM002", "LIM170")
-HIDDEN: Mapping[str, tuple[str, ...]] = {
+CHECKS_HIDDEN_BY: Mapping[str, tuple[str, ...]] = {
     "LAW130": ("LAW040",),
     "LIM106": ("LAW080",),
     **dict.fromkeys(_LIMITS, (*_LIMITS, "LAW080")),
@@ -79,15 +79,19 @@ class Sweep:
     def __init__(self, analyses: Analyses, request: Request, codes: Collection[str], to: float) -> None:
         multiplier = LoadMultiplier()
         self.today = analyses_with_multiplier(multiplier, analyses)
-        self.end = to * ABOVE
+        self.end = to * JUST_ABOVE
         self.today.load = with_defaults(self.today.load)  # as `check` does
-        self.growing = GrowingAnalyses(self.today, multiplier, to * (1 + 2 * BRIEF))
+        # Leave room beyond `to`, to tell whether an overload that starts there lasts or is only brief.
+        highest_multiple = to * (1 + 2 * BRIEF)
+        self.growing = GrowingAnalyses(self.today, multiplier, highest_multiple)
+
         self._codes = codes
         request = replace(request, select=(*codes, *CONFIRM_OTHERS), extend_select=(), ignore=())
         manifests = (system.document.name for system in analyses.systems.values())
         settings_of = settings_finder(request, analysis_registry(request, manifests))
         self._settings = {system: settings_of(system.document.name) for system in self.today.systems.values()}
         self._checks = {check.code: check for settings in self._settings.values() for check in settings.checks}
+
         self._probes: dict[tuple[str, Element], Probe] = {}
         self.missing: dict[str, None] = {}
         self.other_limits: list[Raised] = []
@@ -129,27 +133,32 @@ class Sweep:
         rate_limited = [key for key, raised in at_end.items() if _is_held_at_the_limit(raised)]
         # A finding may end and begin again at another limit, so it is searched again if it is seen below the multiple
         # stored here. 0 means that it is finished.
-        searched_from = dict.fromkeys((*known, *rate_limited), 0.0)
+        search_again_below = dict.fromkeys((*known, *rate_limited), 0.0)
+
         for seen_at, key, raised in queue:  # the queue grows during the loop
-            if seen_at >= searched_from.get(key, math.inf):
+            if seen_at >= search_again_below.get(key, math.inf):
                 continue
-            searched_from[key] = 0.0
+            search_again_below[key] = 0.0
             crossing = self._find_crossing(key, raised, seen_at)
             if crossing is None:
                 continue
-            code = raised.check.code
+
             if crossing.multiple.by_load:
                 yield crossing
-                below = crossing.multiple.at * BELOW
-                searched_from[key] = min(below, seen_at)
+                below = crossing.multiple.at * JUST_BELOW
+                search_again_below[key] = min(below, seen_at)
                 # This finding hides those of other checks, which may have a lower limit.
-                for hidden_code in HIDDEN.get(code, ()):
-                    for hidden_key, hidden in self.probe(hidden_code, raised.subject).at(below).items():
-                        queue.append((below, hidden_key, hidden))
+                queue += self._hidden_by(raised, below)
             elif _depends_on_load(raised, at_end.get(key)):
                 yield crossing
-            elif code.startswith("LIM"):
+            elif raised.check.code.startswith("LIM"):  # a fixed limit, such as a size
                 self.other_limits.append(raised)
+
+    def _hidden_by(self, raised: Raised, below: float) -> Iterator[tuple[float, FindingKey, Raised]]:
+        """Yield (multiple, key, finding) for what other checks report at `below`, just before `raised` starts."""
+        for hidden_code in CHECKS_HIDDEN_BY.get(raised.check.code, ()):
+            for hidden_key, hidden in self.probe(hidden_code, raised.subject).at(below).items():
+                yield below, hidden_key, hidden
 
     def _run(self, multiple: float) -> Mapping[FindingKey, Raised]:
         """Run the checks at a multiple of the load, note missing fields, and return the overloads by key."""
@@ -162,10 +171,11 @@ class Sweep:
                 raised += outcomes.raised
                 for (code, _), subjects in outcomes.unknown.items():
                     undecided += [(code, subject) for subject in subjects]
+        # A check that couldn't decide may still find an overload from the known part of the load alone.
         for code, subject in undecided:
             if reruns_on_known_load(self._checks[code], subject, self.growing.partly_known):
                 raised += self.probe(code, subject).at(multiple).values()
-        return overloads((*raised, *self._behind_protections(multiple)))
+        return overloads((*raised, *self._findings_on_hidden_demand(multiple)))
 
     def _run_checks(self, system: System, analyses: Analyses) -> Outcomes:
         settings = self._settings[system]
@@ -174,7 +184,7 @@ class Sweep:
         self._faults += outcomes.faults
         return outcomes
 
-    def _behind_protections(self, multiple: float) -> list[Raised]:
+    def _findings_on_hidden_demand(self, multiple: float) -> list[Raised]:
         """Return the findings on partitions whose real demand is hidden by a rate limit or a too-low declared load."""
         raised: list[Raised] = []
         if hidden := self.growing.behind_hidden:
@@ -188,41 +198,49 @@ class Sweep:
         """Return the demand on a finding's subject that a rate limit or a too-low declared load hides, or None."""
         if not reruns_on_hidden_load(raised.check, raised.subject, self.growing.behind_hidden):
             return None
-        with self.growing.demanded_at(multiple) as demanded:
-            load = None if demanded is None else demanded.load
-            return hidden_load_of(raised.subject, load) if isinstance(load, DemandedLoad) else None
+        with self.growing.demanded_at(multiple) as with_full_demand:
+            if with_full_demand is None or not isinstance(with_full_demand.load, DemandedLoad):
+                return None
+            return hidden_load_of(raised.subject, with_full_demand.load)
 
     def _find_crossing(self, key: FindingKey, raised: Raised, seen: float) -> Crossing | None:
         """Return the multiple at which a finding starts, or None. It is known to be reported at the multiple `seen`."""
-        probe = self.probe(key[0], raised.subject)
+        code, _, _ = key
+        probe = self.probe(code, raised.subject)
+        is_reported_today = seen == 1
         seen_use = exposure(raised)
 
-        def crossing(start: Multiple, use: Use | None) -> Crossing:
+        def crossing(start: Multiple, model: Use | None) -> Crossing:
             """Return the crossing at a multiple, with the share that is used today."""
-            if seen == 1 or not start.by_load:
-                return Crossing(start, seen_use, raised, is_of_today=seen == 1)
-            used = self._used_today(raised.subject, start.at, reported) if use is None else use(1.0)
-            return Crossing(start, used, probe.at(start.at * ABOVE).get(key, raised), is_of_today=False)
+            if is_reported_today or not start.by_load:
+                return Crossing(start, seen_use, raised, is_of_today=is_reported_today)
+            used = self._used_today(raised.subject, start.at, reported) if model is None else model(1.0)
+            return Crossing(start, used, probe.at(start.at * JUST_ABOVE).get(key, raised), is_of_today=False)
 
         def reported(multiple: float) -> float:
             """Return the finding's demand over limit at a multiple, without asking the check from `seen` on."""
             return seen_use if multiple >= seen else probe.use(key, multiple)
 
         # Try proportional models first, because each needs only a few runs of the check to confirm it.
-        for use in self._guesses(raised, seen):
-            if is_over(use(1.0)) != (seen <= 1):  # the model disagrees with the check about today
+        for model in self._proportional_models(raised, seen):
+            if is_over(model(1.0)) != (seen <= 1):  # the model disagrees with the check about today
                 continue
-            start = multiple_of(use, seen * ABOVE)
+            start = multiple_of(model, seen * JUST_ABOVE)
             if start is None or not probe.confirms(key, start):
                 continue
-            # All guesses meet at the end of the sweep. There, only a higher load tells them apart.
-            top = self.growing.top
-            if seen == 1 or start.at * (1 + BRIEF) < seen or math.isclose(use(top), probe.use(key, top), rel_tol=1e-4):
-                return crossing(start, use)
-        start = multiple_of(reported, seen * ABOVE, replica_steps(raised.subject.component, self.growing))
-        return None if start is None else crossing(start, None)
+            is_well_below_seen = start.at * (1 + BRIEF) < seen
+            if is_reported_today or is_well_below_seen:
+                return crossing(start, model)
+            # All models agree near `seen`, so test this one against the check at a higher load.
+            highest = self.growing.top
+            if math.isclose(model(highest), probe.use(key, highest), rel_tol=1e-4):
+                return crossing(start, model)
 
-    def _guesses(self, raised: Raised, seen: float) -> Iterator[Use]:
+        # No model fits, so search with the check itself.
+        start = multiple_of(reported, seen * JUST_ABOVE, replica_steps(raised.subject.component, self.growing))
+        return None if start is None else crossing(start, model=None)
+
+    def _proportional_models(self, raised: Raised, seen: float) -> Iterator[Use]:
         """Yield candidate models that map a load multiple to the finding's usage.
 
         Each takes the usage at the multiple `seen`, and scales it in proportion to one of the subject's loads.
@@ -240,30 +258,35 @@ class Sweep:
             yield cache(lambda multiple, driver=driver: self.read(multiple, driver))
         yield lambda multiple: multiple
 
-    def _used_today(self, subject: Element, multiple: float, reported: Use) -> float:
+    def _used_today(self, subject: Element, multiple: float, usage_at: Use) -> float:
         """Return the share of a limit that is used today, extrapolated from the slope just beyond the limit.
 
         A part of the use, such as a working set, may not follow the load.
         """
-        just_above = multiple * ABOVE
-        further_above = multiple * ABOVE * ABOVE
+        just_above = multiple * JUST_ABOVE
+        further_above = multiple * JUST_ABOVE * JUST_ABOVE
+        # Use the first of the subject's loads that still grows at the limit.
         load = next(load for load in self._loads(subject) if load(further_above) > load(just_above))
-        slope = (reported(further_above) - reported(just_above)) / (load(further_above) - load(just_above))
-        used = reported(just_above) - slope * (load(just_above) - load(1.0))
+        slope = (usage_at(further_above) - usage_at(just_above)) / (load(further_above) - load(just_above))
+        used = usage_at(just_above) - slope * (load(just_above) - load(1.0))
         # If the extrapolation is implausible, assume that usage is proportional to the load.
-        return used if used > 0 and is_over(used) == (multiple < 1) else 1 / multiple
+        is_exceeded_today = multiple < 1
+        is_plausible = used > 0 and is_over(used) == is_exceeded_today
+        return used if is_plausible else 1 / multiple
 
 
-def _is_held_at_the_limit(last: Raised) -> bool:
-    """Return whether a rate limit keeps the use at 100%, and the check only warns of that."""
-    return not exceeds(exposure(last), 1.0) and (last.finding.severity or last.check.severity) != ERROR
+def _is_held_at_the_limit(raised: Raised) -> bool:
+    """Return whether a finding is only a warning at no more than 100% usage, as when a rate limit caps the load."""
+    return not exceeds(exposure(raised), 1.0) and (raised.finding.severity or raised.check.severity) != ERROR
 
 
 def _depends_on_load(today: Raised, at_highest_load: Raised | None) -> bool:
-    """Return whether a limit that is exceeded at any load is a resource that load uses, not a size or a timeout."""
-    # Exposures are only comparable if they come from the same formula.
-    comparable = today
-    if at_highest_load is not None and at_highest_load.finding.formula == today.finding.formula:
-        comparable = at_highest_load
-    grows = exposure(comparable) > exposure(today) * ABOVE
-    return grows or today.check.code in ONLY_OF_LOAD or exposure(today) == math.inf
+    """Return whether a finding is about a resource that load uses up, rather than a fixed size or timeout."""
+    # An exposure is demand / limit. Two are only comparable if they come from the same formula.
+    grows_with_load = (
+        at_highest_load is not None
+        and at_highest_load.finding.formula == today.finding.formula
+        and exposure(at_highest_load) > exposure(today) * JUST_ABOVE
+    )
+    has_zero_capacity = exposure(today) == math.inf
+    return grows_with_load or today.check.code in ALWAYS_LOAD_DRIVEN or has_zero_capacity

@@ -55,30 +55,35 @@ def script(system: System, rows: list[ObligationRow], name: str, analyses: Analy
     rates = {flow.name: flow.spec.peak * analyses.surges.of(flow) for flow in system.flows.values() if flow.spec.peak}
     limits = {row.obligation.at.name: row.obligation.limits for row in rows if row.obligation.limits}
     requests = {flow: {"method": "GET", "path": f"/{flow}?key={{key}}"} for flow in rates}
-    keys = [
+    key_counts = [
         stated(part.spec, field)
         for part in system.components.values()
         for field in ("keys", "partition_key.cardinality")
     ]
     total = sum(rates.values())
-    options = {
-        "scenarios": {
-            f"flow_{index}": _scenario(flow, rates[flow], limits.get(flow, PassCriteria()))
-            for index, flow in enumerate(rates)
-        },
-        "thresholds": {key: value for flow in sorted(limits) for key, value in _thresholds(flow, limits[flow]).items()}
-        # A generator that cannot keep up doesn't test the intended rate.
-        | {"dropped_iterations": [_abort(f"rate<{total / 100:.6f}")]},
-    }
+    options = _options(rates, limits)
     proves = [{"file": file, "path": path} for file, path in dict.fromkeys((row.file, row.path) for row in rows)]
     return _SCRIPT % {
         "system": system.name,
         "name": name,
-        "keys": max((float(count) for count in keys if isinstance(count, float | int)), default=100_000),
+        "keys": max((float(count) for count in key_counts if isinstance(count, float | int)), default=100_000),
         "flows": _json(requests),
         "claims": _json({"proves": proves, "fingerprint": rows[0].obligation.fingerprint, "rate": total, "ramp": RAMP}),
         "options": _json(options),
     }
+
+
+def _options(rates: dict[str, float], limits: dict[str, PassCriteria]) -> dict[str, Any]:
+    """Return the k6 scenarios and thresholds, given the requests per second and the pass criteria of each flow."""
+    scenarios = {}
+    for index, (flow, rate) in enumerate(rates.items()):
+        scenarios[f"flow_{index}"] = _scenario(flow, rate, limits.get(flow, PassCriteria()))
+    thresholds = {}
+    for flow in sorted(limits):
+        thresholds.update(_thresholds(flow, limits[flow]))
+    # A generator that drops over 1% of its requests doesn't test the intended rate.
+    thresholds["dropped_iterations"] = [_abort(f"rate<{sum(rates.values()) / 100:.6f}")]
+    return {"scenarios": scenarios, "thresholds": thresholds}
 
 
 def _scenario(flow: str, rate: float, limits: PassCriteria) -> dict[str, Any]:
@@ -108,7 +113,9 @@ def _scenario(flow: str, rate: float, limits: PassCriteria) -> dict[str, Any]:
 def _thresholds(flow: str, limits: PassCriteria) -> dict[str, list[dict[str, Any]]]:
     """Return the k6 thresholds for a flow's error rate and latencies."""
     tag = f"{{flow:{flow}}}"
-    thresholds = {f"http_req_failed{tag}": [_abort(f"rate<{max(1e-9, 1 - limits.success):.9f}".rstrip("0"))]}
+    max_error_rate = max(1e-9, 1 - limits.success)  # `rate<0` could never pass
+    error_threshold = f"rate<{max_error_rate:.9f}".rstrip("0")
+    thresholds = {f"http_req_failed{tag}": [_abort(error_threshold)]}
     if limits.latencies:
         thresholds[f"http_req_duration{tag}"] = [
             _abort(f"p({percentile:g})<{seconds * 1000:.10g}") for percentile, seconds in limits.latencies

@@ -76,18 +76,8 @@ def _verdicts(run: ExperimentRun, row: ObligationRow, requests: float) -> Iterat
     """Yield whether the run met a flow's success rate and each of its latency limits."""
     flow = row.obligation.at.name
     limits = row.obligation.limits or PassCriteria()
-    failed = _metric_of(run, "http_req_failed", flow)
     duration = _metric_of(run, "http_req_duration", flow)
-    values = _values(run, failed)
-    if values.get("passes") == values.get("fails") == 0:
-        run.reject(f"no '{flow}' requests were sent")
-    share = _statistic(run, failed, "rate") or _statistic(run, failed, "value")
-    if share == 1:
-        run.reject(f"every '{flow}' request failed; check TARGET and the requests in the script")
-    holds = _holds(list(_bounds(run, failed)), 0, 1 - limits.success)
-    # In `http_req_failed`, k6 counts the failed requests as `passes`.
-    misses = _statistic(run, failed, "passes") or requests * (share or 1 - limits.success)
-    yield LimitVerdict(f"{show(limits.success, 'fraction')} of '{flow}' requests succeed", holds, misses)
+    yield _success_verdict(run, flow, limits, requests)
     bounds = list(_bounds(run, duration))
     for percentile, seconds in limits.latencies:
         # If even the median is too slow, at least half of the requests missed the limit.
@@ -96,10 +86,48 @@ def _verdicts(run: ExperimentRun, row: ObligationRow, requests: float) -> Iterat
         yield LimitVerdict(f"{latency_text(percentile, seconds)} for '{flow}'", holds, requests * (1 - lowest / 100))
 
 
+def _success_verdict(run: ExperimentRun, flow: str, limits: PassCriteria, requests: float) -> LimitVerdict:
+    """Return whether a flow met its success rate. Raises UsageError if it sent no requests, or all of them failed."""
+    metric = _metric_of(run, "http_req_failed", flow)
+    values = _values(run, metric)
+    if values.get("passes") == values.get("fails") == 0:
+        run.reject(f"no '{flow}' requests were sent")
+    error_rate = _statistic(run, metric, "rate") or _statistic(run, metric, "value")
+    if error_rate == 1:
+        run.reject(f"every '{flow}' request failed; check TARGET and the requests in the script")
+    holds = _holds(list(_bounds(run, metric)), percentile=0, limit=1 - limits.success)  # a rate has no percentile
+    # In `http_req_failed`, k6 counts the failed requests as `passes`.
+    misses = _statistic(run, metric, "passes") or requests * (error_rate or 1 - limits.success)
+    return LimitVerdict(f"{show(limits.success, 'fraction')} of '{flow}' requests succeed", holds, misses)
+
+
 def _rate_held(run: ExperimentRun, verdicts: Sequence[LimitVerdict], requests: float) -> float:
     """Return the requests a second that the run held: the peak of archlint's script, or the mean of another.
 
     Raises UsageError unless the run proves the claims.
+    """
+    _reject_unless_all_passed(run, verdicts)
+    mean_rate = _statistic(run, "http_reqs", "rate")
+    seconds = _number(as_dict(run.data.get("state")).get("testRunDurationMs")) / 1000
+    if not seconds and mean_rate:
+        seconds = requests / mean_rate
+    is_generated_script = bool(run.metadata)
+    ramp_up_seconds = RAMP if is_generated_script else 0
+    seconds_at_peak = max(0.0, seconds - ramp_up_seconds)
+    if seconds_at_peak < LOAD_SECONDS * 0.999:
+        run.reject(
+            f"it sustained the load for {show(seconds_at_peak, 's')}, but the claim needs {show(LOAD_SECONDS, 's')}"
+        )
+    planned_peak = _number(run.metadata.get("rate"))
+    if planned_peak and requests >= planned_peak * LOAD_SECONDS * MIN_SENT_SHARE:
+        return planned_peak
+    return requests / seconds
+
+
+def _reject_unless_all_passed(run: ExperimentRun, verdicts: Sequence[LimitVerdict]) -> None:
+    """Raise UsageError unless every limit and k6 threshold held.
+
+    The caller handles clear failures, so a limit that fails here was missed by too few requests to be conclusive.
     """
     for verdict in verdicts:
         if verdict.holds is False:
@@ -109,15 +137,6 @@ def _rate_held(run: ExperimentRun, verdicts: Sequence[LimitVerdict], requests: f
     for metric in run.data["metrics"]:
         if not all(passed for _, passed in _thresholds(run, metric)):
             run.reject(f"the flows met their targets, but `{metric}` crossed its threshold")
-    mean = _statistic(run, "http_reqs", "rate")
-    seconds = _number(as_dict(run.data.get("state")).get("testRunDurationMs")) / 1000
-    if not seconds and mean:
-        seconds = requests / mean
-    at_peak = max(0.0, seconds - (RAMP if run.metadata else 0))
-    if at_peak < LOAD_SECONDS * 0.999:
-        run.reject(f"it sustained the load for {show(at_peak, 's')}, but the claim needs {show(LOAD_SECONDS, 's')}")
-    peak = _number(run.metadata.get("rate"))
-    return peak if peak and requests >= peak * LOAD_SECONDS * MIN_SENT_SHARE else requests / seconds
 
 
 def _holds(bounds: Sequence[MetricBound], percentile: float, limit: float) -> bool | None:

@@ -110,14 +110,17 @@ def _has_passed(run: ExperimentRun) -> bool:
         run.reject("it was a dry run")
     if as_dict(states.get("before")).get("steady_state_met") is False:
         run.reject("requests failed before the experiment began")
+
     steps = as_dicts(journal.get("run"))
     for step in steps:
         status = as_dict(step.get("output")).get("status", 0)
-        if status == as_dict(run.metadata.get("abort")).get("status"):
+        status_if_limits_missed = as_dict(run.metadata.get("abort")).get("status")
+        if status == status_if_limits_missed:
             return False
         # The status is a command's exit code, or an HTTP status from Toxiproxy.
         if step.get("status") == "failed" or status not in (0, 200, 201, 204):
             run.reject("a step that injects or observes the failure didn't succeed; see `run` in the journal")
+
     during = as_dicts(states.get("during"))
     if journal.get("deviated") is True or any(state.get("steady_state_met") is False for state in during):
         return False

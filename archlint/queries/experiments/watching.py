@@ -23,14 +23,14 @@ BREAKER_RATE = 10
 LONGEST = 3600
 """Seconds after which an experiment gives up without a result."""
 
-_ASK = (
+_SEND_REQUESTS_SCRIPT = (
     'ask() { sent=0; while [ "$sent" -lt "$1" ]; do sent=$((sent + 1)); curl "$flags" -o /dev/null -m "$2" "$url"; '
     "case $?:$3 in 0:*) ;; 28:slow) left=$((left - 1));; *) failures=$((failures - 1));; esac; "
     f'[ "$left" -ge 0 ] && [ "$failures" -ge 0 ] || exit {ABORTED}; done; }}; '
 )
 """ask COUNT TIMEOUT [slow]: `left` slow answers and `failures` errors are still allowed. 28 is curl's timeout."""
 
-_COUNT = (
+_COUNT_FAILURES_SCRIPT = (
     "observe() { command -v curl || exit 1; plan; left=0; start=$(date +%s); sent=0; "
     'while [ "$(date +%s)" -lt $((start + after)) ]; do curl -s -o /dev/null -m "$timeout" "$url"; '
     f"sent=$((sent + 1)); [ $((sent % {BREAKER_RATE})) != 0 ] || sleep 1; done; "
@@ -40,7 +40,7 @@ _COUNT = (
 )
 """Requests in the first seconds do not count. Then come rounds of at least a second."""
 
-_RECOVER = (
+_TIME_OUTAGE_SCRIPT = (
     "observe() { command -v curl || exit 1; plan; bad=0; last=$(date +%s); end=$((last + outage + seconds)); "
     'while [ "$last" -lt "$end" ] || [ "$failed" != 0 ]; do sleep 1; curl "$flags" -o /dev/null -m "$timeout" "$url"; '
     'failed=$?; now=$(date +%s); [ "$failed" = 0 ] || bad=$((bad + now - last)); last=$now; '
@@ -51,7 +51,9 @@ _RECOVER = (
 
 def observe(limits: PassCriteria, seconds: int) -> str:
     """Return shell functions that monitor `url` for `seconds`, after the grace period in `limits`."""
-    return plan(limits, seconds) + (_ASK + _COUNT if limits.outage is None else _RECOVER)
+    if limits.outage is not None:
+        return plan(limits, seconds) + _TIME_OUTAGE_SCRIPT
+    return plan(limits, seconds) + _SEND_REQUESTS_SCRIPT + _COUNT_FAILURES_SCRIPT
 
 
 def plan(limits: PassCriteria, seconds: int) -> str:
@@ -63,22 +65,29 @@ def plan(limits: PassCriteria, seconds: int) -> str:
     common = f"flags={'-s' if limits.may_fail else '-sf'}; timeout={timeout(limits):g}"
     if limits.outage is not None:
         return f"plan() {{ {common}; outage={math.floor(limits.outage)}; seconds={seconds}; }}; "
+    # One round runs per second. `slowN` is how many slow responses latency limit N still allows. The shell function
+    # `ask COUNT TIMEOUT slow` sends requests, and subtracts the slow ones from `left`.
     budgets, request_commands, latency_requests = [], [], 0
     for number, (percentile, limit) in enumerate(limits.latencies):
         count = _per_round(percentile / 100, seconds)
         budgets.append(f"slow{number}={_allowed_misses(percentile / 100, count * seconds)}; ")
         request_commands.append(f"left=$slow{number}; ask {count} {limit:g} slow; slow{number}=$left; ")
         latency_requests += count
+
+    # Further requests test the success rate. If errors are expected, send enough to open a circuit breaker.
     count = max(_per_round(limits.success, seconds), BREAKER_RATE if limits.may_fail else 0)
-    failures = _allowed_misses(limits.success, (count + latency_requests) * seconds)
+    allowed_failures = _allowed_misses(limits.success, (count + latency_requests) * seconds)
     return (
-        f"plan() {{ {common}; after={math.floor(limits.after)}; rounds={seconds}; failures={failures}; "
+        f"plan() {{ {common}; after={math.floor(limits.after)}; rounds={seconds}; failures={allowed_failures}; "
         f'{"".join(budgets)}}}; round() {{ {"".join(request_commands)}ask {count} "$timeout"; }}; '
     )
 
 
 def timeout(limits: PassCriteria) -> float:
-    """Return the seconds after which a request of the experiment counts as failed."""
+    """Return the seconds after which a request of the experiment counts as failed.
+
+    That is twice the highest latency limit, and at least `TIMEOUT`. An allowed outage caps it, but not below 1s.
+    """
     usual = max([TIMEOUT, *(2 * limit for _, limit in limits.latencies)])
     return usual if limits.outage is None else max(1.0, min(usual, limits.outage))
 

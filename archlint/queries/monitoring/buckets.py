@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from decimal import Decimal
 
-_FRACTION = "(.[0-9]+)?"
+_OPTIONAL_FRACTION = "(.[0-9]+)?"
 
 
 def exactly(bound: Decimal) -> str:
@@ -20,7 +20,7 @@ def exactly(bound: Decimal) -> str:
 def at_least(bound: Decimal) -> str:
     """Return the label matcher for the bucket at the bound and all buckets above it."""
     text = _format_bound(bound)
-    same = f"{text}[0-9]*" if "." in text else text + _FRACTION
+    same = f"{text}[0-9]*" if "." in text else text + _OPTIONAL_FRACTION
     return f'le=~"{_larger_numbers_pattern(text, same)}"'
 
 
@@ -44,8 +44,14 @@ def _larger_numbers_pattern(text: str, same_prefix: str) -> str:
     integer_digits = len(text.partition(".")[0])
     larger = []
     for place, digit in enumerate(text):
-        if digit not in ".9":
-            rest = "[0-9]*" if place > integer_digits else "[0-9]" * (integer_digits - place - 1) + _FRACTION
-            larger.append(f"{text[:place]}[{int(digit) + 1}-9]{rest}")
-    parts = [same_prefix, *larger, f"[0-9]{{{integer_digits + 1},}}{_FRACTION}"]
-    return "|".join(parts).replace(".", "[.]") + "|.*[+].*"
+        if digit in ".9":  # no digit is larger
+            continue
+        same_start = text[:place]
+        larger_digit = f"[{int(digit) + 1}-9]"
+        is_after_point = place > integer_digits
+        any_rest = "[0-9]*" if is_after_point else "[0-9]" * (integer_digits - place - 1) + _OPTIONAL_FRACTION
+        larger.append(same_start + larger_digit + any_rest)
+    more_digits = f"[0-9]{{{integer_digits + 1},}}{_OPTIONAL_FRACTION}"
+    decimals = "|".join([same_prefix, *larger, more_digits]).replace(".", "[.]")
+    with_plus = ".*[+].*"
+    return f"{decimals}|{with_plus}"

@@ -55,15 +55,22 @@ def _flow_objectives(flow: Flow) -> Iterator[Objective]:
 
 def distinct_names(objectives: list[Objective], *, with_system: bool) -> dict[Objective, str]:
     """Return a unique DNS label for each objective. Equal names get their system's name, and then a checksum."""
-    # `slo.path` is (system, flow, measure).
-    short = {slo: dns_label(*slo.path[0 if with_system else 1 :]) for slo in objectives}
-    counts = Counter(short.values())
-    full = {slo: dns_label(*slo.path) if counts[name] > 1 else name for slo, name in short.items()}
-    counts = Counter(full.values())
-    return {
-        slo: _with_checksum(name, (*slo.path, str(slo.flow.path[0]))) if counts[name] > 1 else name
-        for slo, name in full.items()
-    }
+    names = {}
+    for slo in objectives:
+        system, flow, measure = slo.path
+        names[slo] = dns_label(system, flow, measure) if with_system else dns_label(flow, measure)
+
+    counts = Counter(names.values())
+    for slo, name in names.items():
+        if counts[name] > 1:
+            names[slo] = dns_label(*slo.path)
+
+    counts = Counter(names.values())
+    for slo, name in names.items():
+        if counts[name] > 1:
+            section = str(slo.flow.path[0])  # a flow and a service may share a name
+            names[slo] = _with_checksum(name, (*slo.path, section))
+    return names
 
 
 def dns_label(*parts: str) -> str:

@@ -10,7 +10,7 @@ from itertools import pairwise
 STRING = r'(?<!\\)"(?>(?:[^"\\]|\\.)*)"'
 MATCHER = re.compile(rf"(?<!\w)(?P<label>\w++)\s*+(?P<operator>=~|!~|!=|=)\s*+(?P<value>{STRING})")
 _SELECTOR = re.compile(rf'(?<![\w:])[\w:]++\{{(?>(?:{STRING}|[^"{{}}])*)\}}')
-_PART = re.compile(rf"{STRING}|\}}|\[5m\]|\brate\(| / 300\b")
+_STRING_OR_TOKEN = re.compile(rf"{STRING}|\}}|\[5m\]|\brate\(| / 300\b")
 _SELECTOR_END = re.compile(rf"{STRING}|(\}}(?:\[\w++\])?)")
 _BEFORE_OPERATOR = re.compile(rf"{STRING}|((?= (?:or|and|unless|[-+/]) ))")
 _BEFORE_MATCHER = re.compile(rf"{STRING}|((?<=[,{{])(?= ?\w++[=!]))")
@@ -73,7 +73,8 @@ def rate_over(query: str, seconds: int) -> str:
 
 def increase_over(query: str, seconds: int) -> str:
     """Return the query with counts over `seconds` in place of five-minute rates."""
-    # VictoriaMetrics divides a rate by the time that has data, and Prometheus does not.
+    # Multiplying a rate by the time isn't portable, because VictoriaMetrics divides only by the time that has data.
+    # ` / 300` is how a query turns a five-minute `delta` into a rate.
     return _replace_outside_strings(query, {"[5m]": f"[{seconds}s]", "rate(": "increase(", " / 300": ""})
 
 
@@ -123,5 +124,6 @@ def _split_at(pattern: re.Pattern[str], query: str) -> list[str]:
     return [query[start:end] for start, end in pairwise([0, *cuts, len(query)])]
 
 
-def _replace_outside_strings(query: str, parts: dict[str, str]) -> str:
-    return _PART.sub(lambda part: parts.get(part[0], part[0]), query)
+def _replace_outside_strings(query: str, replacements: dict[str, str]) -> str:
+    """Replace tokens of a query, such as `[5m]`. Quoted strings are matched whole, so they stay unchanged."""
+    return _STRING_OR_TOKEN.sub(lambda token: replacements.get(token[0], token[0]), query)

@@ -110,30 +110,44 @@ def _objective_rules(
 ) -> Iterator[Recording | Alert]:
     """Yield the recording rules of an objective, and its alerts on the error budget and on missing metrics."""
     labels = {"slo": name}
-    limit = objective.latency
-    requests = series.served(objective.flow) if limit is None else series.timed(objective.flow)
-    total = (source.rate() if limit is None else source.timed_rate() for source in requests)
-    bad = (source.failure_rate() if limit is None else source.slow_rate(limit) for source in requests)
+    latency_limit = objective.latency
+    if latency_limit is None:  # an availability SLO
+        requests = series.served(objective.flow)
+        total = [source.rate() for source in requests]
+        bad = [source.failure_rate() for source in requests]
+    else:
+        requests = series.timed(objective.flow)
+        total = [source.timed_rate() for source in requests]
+        bad = [source.slow_rate(latency_limit) for source in requests]
     yield Recording("slo:requests:rate5m", first_of(total), labels)
     yield Recording(
-        "slo:bad_requests:rate5m", first_of([*bad, *zero_if_only_probes(requests, is_timed=limit is not None)]), labels
+        "slo:bad_requests:rate5m",
+        first_of([*bad, *zero_if_only_probes(requests, is_timed=latency_limit is not None)]),
+        labels,
     )
+
+    slo_text = f"{objective.measure}, {100 * objective.target:.10g}%"
+    yield from _burn_rules(objective, name, slo_text)
+    missing = f'absent(slo:bad_requests:rate5m{{slo="{name}"}})'
+    summary = f"'{objective.flow.name}' has no metrics, so its SLO alerts can't fire ({slo_text})"
+    yield Alert("ObjectiveIsNotMeasured", missing, unmeasured_for(objective.entry, analyses), "ticket", summary, labels)
+    if latency_limit is not None:
+        slow = first_of(source.possibly_slow_rate(latency_limit) for source in requests)
+        yield Recording("slo:possibly_bad_requests:rate5m", slow, labels)
+        yield _missing_bucket_alert(objective, name, latency_limit)
+
+
+def _burn_rules(objective: Objective, name: str, slo_text: str) -> Iterator[Recording | Alert]:
+    """Yield a recording of the share of bad requests for each window, and a burn-rate alert for each severity."""
+    labels = {"slo": name}
     burns = _burn_thresholds(objective)
     for window in sorted({window for _, long, _ in burns for window in (long, _short_window(long))}):
         yield Recording(f"slo:bad_requests:ratio_rate{duration(window)}", _share_query("bad", name, window), labels)
-    slo_text = f"{objective.measure}, {100 * objective.target:.10g}%"
     for severity in SLOWEST_BURN:
         conditions = [_burn_condition(name, long, share) for kind, long, share in burns if kind == severity]
         if conditions:
             summary = f"'{objective.flow.name}' is burning its error budget too fast ({slo_text})"
             yield Alert(f"ErrorBudgetBurns{severity.title()}", first_of(conditions), "2m", severity, summary, labels)
-    missing = f'absent(slo:bad_requests:rate5m{{slo="{name}"}})'
-    summary = f"'{objective.flow.name}' has no metrics, so its SLO alerts can't fire ({slo_text})"
-    yield Alert("ObjectiveIsNotMeasured", missing, unmeasured_for(objective.entry, analyses), "ticket", summary, labels)
-    if limit is not None:
-        slow = first_of(source.possibly_slow_rate(limit) for source in requests)
-        yield Recording("slo:possibly_bad_requests:rate5m", slow, labels)
-        yield _missing_bucket_alert(objective, name, limit)
 
 
 def _burn_thresholds(objective: Objective) -> list[tuple[str, float, float]]:
@@ -146,9 +160,9 @@ def _burn_thresholds(objective: Objective) -> list[tuple[str, float, float]]:
     shares: dict[tuple[str, float], float] = {}
     for severity, budget_share, default_window in BURNS:
         window = max(SHORTEST, min(default_window, objective.window))
-        shares[severity, window] = max(budget_share * budget_period / window, SLOWEST_BURN[severity]) * (
-            1 - objective.target
-        )
+        burn_rate = max(budget_share * budget_period / window, SLOWEST_BURN[severity])
+        allowed_bad_share = 1 - objective.target
+        shares[severity, window] = burn_rate * allowed_bad_share
     return [(severity, window, share) for (severity, window), share in shares.items() if share < 1]
 
 
@@ -202,10 +216,9 @@ def _entry_rules(series: Series, analyses: Analyses) -> Iterator[Recording | Ale
         yield Alert("EntryIsDown", query, DOWN_FOR, "page", summary, labels)
     # The query includes the alert's own state, so it keeps firing after the busy period has left the window.
     was_busy = f"min_over_time({rate}[10m] offset 15m) >= {BUSY:g}"
-    firing = f'ALERTS{{alertname="%s", alertstate="firing", {matcher}}}'
-    query = (
-        f"count({was_busy} or {firing % 'RequestsHaveStopped'})\nunless count({rate} > 0 or {firing % 'EntryIsDown'})"
-    )
+    already_firing = f'ALERTS{{alertname="RequestsHaveStopped", alertstate="firing", {matcher}}}'
+    down_alert_firing = f'ALERTS{{alertname="EntryIsDown", alertstate="firing", {matcher}}}'
+    query = f"count({was_busy} or {already_firing})\nunless count({rate} > 0 or {down_alert_firing})"
     summary = f"traffic to '{entry.label}' has dropped to zero"
     yield Alert("RequestsHaveStopped", query, "5m", "page", summary, labels)
 
@@ -216,8 +229,8 @@ def down_query(series: Series, analyses: Analyses, was_seen: Iterable[str], *is_
     The `was_seen` queries have data if it reported in the past, and the `is_alive` queries if it still does.
     """
     platform = platform_of(series.component)
-    of_kubernetes = {"kubernetes": ("available-replicas", "ready-pods"), "unknown": ("available-replicas",)}
-    counts = series.named("targets-up", *of_kubernetes.get(platform, ()))
-    alive = [*is_alive, *(f"{query} > 0" for query in (*counts, *series.named("reporting")))]
+    pod_queries_by_platform = {"kubernetes": ("available-replicas", "ready-pods"), "unknown": ("available-replicas",)}
+    instance_counts = series.named("targets-up", *pod_queries_by_platform.get(platform, ()))
+    alive = [*is_alive, *(f"{query} > 0" for query in (*instance_counts, *series.named("reporting")))]
     vanished = f"({' or '.join(was_seen)}) unless ({' or '.join(alive)})"
-    return first_of([*(f"{query} == 0" for query in counts), f"({vanished})"])
+    return first_of([*(f"{query} == 0" for query in instance_counts), f"({vanished})"])
