@@ -46,7 +46,7 @@ def recovery_of(component: Component, commands: Commands, analyses: Analyses) ->
     rollback = tuple(_rollback_step(component, commands))
     platform = tuple(_platform_steps(component, commands, owner))
     failover = tuple(dict.fromkeys(failover_steps(component, commands, analyses, owner)))
-    # Platform steps start with diagnosis. The last one is the repair, such as a restart or a ticket.
+    # The last platform step is the repair, such as a restart or a ticket. Without one, it is to check the logs.
     in_place = (*rollback, *platform[-1:])
     return Recovery(
         first=failover if prefers_failover(component) else in_place,

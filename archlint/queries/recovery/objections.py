@@ -21,7 +21,7 @@ def objection_to(step: RecoveryStep, findings: Iterable[ReportedFinding]) -> str
     for finding in findings:
         if finding.code not in codes:
             continue
-        # Any such finding forbids a rollback. A failover needs an error, which means that no data loss is allowed.
+        # Any such finding forbids a rollback. Only an error forbids a failover: the manifest then allows no data loss.
         if finding.severity == ERROR or step.kind == "rollback":
             return f"{warning}. {finding.message} ({finding.code})"
     return None

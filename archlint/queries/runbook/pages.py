@@ -241,7 +241,7 @@ def _usage_line(component: Component, limit: CapacityLimit) -> RunbookLine:
     saturating_multiple = limit.at
     if saturating_multiple <= 1:
         return RunbookLine(text)
-    # Replicas are added before the old ones are full, so a resource that they use up saturates earlier.
+    # If replicas use up the resource, the multiple is only an upper bound: each added one opens more connections.
     bound = "under " if limit.by_replicas else ""
     reason = "" if limit.used_at_peak == limit.used else ", because messages can queue"
     return RunbookLine(f"{text}, saturated at {bound}{format_multiple(saturating_multiple)} peak load{reason}")
