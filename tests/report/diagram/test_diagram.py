@@ -117,8 +117,8 @@ def test_lines_to_what_all_others_call_join() -> None:
 def test_a_way_that_many_share_is_walked_once(monkeypatch: pytest.MonkeyPatch) -> None:
     """Each of a row calls the hub at its end: the steps grow with the row, not with its square."""
     steps = []
-    step = routes._step
-    monkeypatch.setattr(routes, "_step", lambda *given: steps.append(given) or step(*given))
+    step = routes._next_link
+    monkeypatch.setattr(routes, "_next_link", lambda *given: steps.append(given) or step(*given))
     column = {number: number for number in range(201)}
     used = routes.routes([(number, 200) for number in range(200)], ["call"] * 200, column)
     assert sorted(edge for link, edges in used.items() if link.right == 200 for edge in edges) == list(range(200))
