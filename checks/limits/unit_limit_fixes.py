@@ -20,17 +20,18 @@ def repair_of_unit(breach: Breach) -> Remedy | None:
     """Return the fix for a limit that one key or its readers exceed, or None if the limit is on something else."""
     measured = breach.measured
     component = breach.subject.component
-    excess = breach.exposure / NEAR
-    if not math.isfinite(excess):
+    # The usage has to shrink by this factor to end up at 80% of the limit.
+    reduction_factor = breach.exposure / NEAR
+    if not math.isfinite(reduction_factor):
         return None
     if measured.data is not None:
-        return repair_large_key(component, breach.subject.load, measured.data, excess)
+        return repair_large_key(component, breach.subject.load, measured.data, reduction_factor)
     if measured.busiest is not None:
         return repair_hot_key(hotspot_of(breach))
     if measured.field == "hottest_key":
-        return copies_of_entry(component, excess)
+        return copies_of_entry(component, reduction_factor)
     if measured.means == "largest_entry":
-        parts, statement = split_of_entry(component, excess)
+        parts, statement = split_of_entry(component, reduction_factor)
         return f"Split the entry into {parts} keys, for example by hashing its members (" + statement + ")."
     if measured.means == "partition_polls":
         return either(_dedicated_reads(breach), _ONE_READER)
@@ -44,10 +45,15 @@ def hotspot_of(breach: Breach) -> Hotspot:
     measure = breach.bound.limit.measure or ""
     load = breach.subject.load
     is_mostly_read = load.access_at_least(component, "writes") < load.at_least(component) / 2
-    of_reads = "read" in measure or (measure == "hottest_key_rate" and is_mostly_read)
-    share = busiest.share if measure == "database_size" else busiest.of_key or 1.0
-    room = share * NEAR / breach.exposure
-    return Hotspot(component, load, busiest, room, of_reads=of_reads and not isinstance(component, Topic))
+    limits_reads = "read" in measure or (measure == "hottest_key_rate" and is_mostly_read)
+
+    current_share = busiest.share if measure == "database_size" else (busiest.of_key or 1.0)
+    # `exposure` is the current usage divided by the limit. Scale the share until it uses only part of that limit.
+    target_utilisation = NEAR
+    tolerable_share = current_share * target_utilisation / breach.exposure
+    return Hotspot(
+        component, load, busiest, tolerable_share, of_reads=limits_reads and not isinstance(component, Topic)
+    )
 
 
 def _dedicated_reads(breach: Breach) -> Remedy:

@@ -64,8 +64,11 @@ def manifest_says_little(evaluation: Evaluation, analyses: Analyses, options: Sa
             capacity: {per_replica: 600/s, concurrency: 64, service_time: 100ms}
     """
     best_fields = evaluation.missing[:UNLOCKING_FIELDS]
-    if evaluation.share >= options.least or not best_fields or best_fields[0][1] < WORTH_SAYING:
+    if evaluation.share >= options.least or not best_fields:
         return
+    _, most_checks_helped = best_fields[0]
+    if most_checks_helped < WORTH_SAYING:
+        return  # the manifest is small, not incomplete
     fields = ", ".join(f"`{name}` ({counted(count, 'check')})" for name, count in best_fields)
     yield Finding(
         at=evaluation,

@@ -230,7 +230,9 @@ def _objective_contradictions(spec: object, field: str) -> Iterator[Contradictio
 
 def _load_contradictions(spec: object, field: str) -> Iterator[Contradiction]:
     """Yield a contradiction if the 30-day mean is above the peak minute, or the busiest second is below it."""
-    load, prefix = (getattr(spec, field, None), f"{field}.") if field else (spec, "")
+    # A flow has its rates directly in its spec, and passes no `field`.
+    load = getattr(spec, field, None) if field else spec
+    prefix = f"{field}." if field else ""
     mean = getattr(load, "mean", None)
     peak = getattr(load, "peak", None)
     burst = getattr(load, "burst", None)
@@ -382,23 +384,24 @@ def _own_availability_contradictions(component: Component) -> Iterator[Contradic
     if own_spec is None:
         return
     availability = own_spec.availability
-    downtime = None
+    downtime_share = None
     if own_spec.failures is not None and own_spec.repair is not None:
-        downtime = float(own_spec.failures * own_spec.repair)
-    if availability is not None and downtime is not None and not _roughly_equal(downtime, 1 - availability):
+        downtime_share = float(own_spec.failures * own_spec.repair)
+    if availability is not None and downtime_share is not None and not _roughly_equal(downtime_share, 1 - availability):
         yield Contradiction(
             "own.availability",
             f"its own availability is {show(availability, 'fraction')}, but its failure rate and recovery time imply "
-            f"{show(1 - downtime, 'fraction')}",
+            f"{show(1 - downtime_share, 'fraction')}",
             (
                 Evidence("availability", availability, "fraction"),
-                Evidence("1 - failures x repair", 1 - downtime, "fraction"),
+                Evidence("1 - failures x repair", 1 - downtime_share, "fraction"),
             ),
             "Set only two of `availability`, `failures` and `repair`. The third is derived from them.",
         )
+
     availability_alone = availability
-    if availability is None and downtime is not None:
-        availability_alone = 1 - downtime
+    if availability is None and downtime_share is not None:
+        availability_alone = 1 - downtime_share
     measured = measured_availability(component)
     # With its dependencies, a component is no more available than alone.
     if (
@@ -468,8 +471,10 @@ def _mean_wait(call: Call) -> float:
     if call.target is None or restriction_of(call) or not call.follows_request or ends_early:
         return 0.0
     latency = quantiles_of(call.target)
-    mean = max(latency.mean, latency.least(0.5) / 2)  # half of the answers take the median or longer
-    return call.spec.share * call.spec.per_request / max(1, call.spec.parallel) * mean
+    median = latency.least(0.5)
+    mean = max(latency.mean, median / 2)  # half of the responses take the median or longer
+    calls_in_sequence = call.spec.share * call.spec.per_request / max(1, call.spec.parallel)
+    return calls_in_sequence * mean
 
 
 def _call_contradictions(call: Call) -> Iterator[Contradiction]:

@@ -66,17 +66,20 @@ def copy_differs(system: System, analyses: Analyses) -> Iterator[Finding]:
           web: {image: shop/web:1.4, deploy: {replicas: 2}}
     """
     layers = _layers(system)
+    # A copy is a value that both the manifest and a deployment file set.
     for copy in layers.copies:
         if not copy.is_same:
-            statement = f"The manifest sets `{copy.field}: {copy.stated}` on '{copy.path[1]}'"
+            component_name = copy.path[1]
+            deployed_value = copy.drafted
+            statement = f"The manifest sets `{copy.field}: {copy.stated}` on '{component_name}'"
             source = layers.places.get(copy.by, "a deployment file")
             yield Finding(
                 at=holder_of(system, copy.path),
-                message=f"{statement}, but {source} says {copy.drafted}. The deployment file takes precedence",
-                summary=f"'{copy.path[1]}' differs from its deployment file",
+                message=f"{statement}, but {source} says {deployed_value}. The deployment file takes precedence",
+                summary=f"'{component_name}' differs from its deployment file",
                 remedy="Remove the value from the manifest, or change the deployment file. "
                 f"If archlint misread the file, add `misread: [{copy.misread}]`.",
-                related=(Related(holder_of(system, copy.by), f"the file says {copy.drafted}"),),
+                related=(Related(holder_of(system, copy.by), f"the file says {deployed_value}"),),
             )
 
 

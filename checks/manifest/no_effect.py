@@ -115,8 +115,8 @@ def unused_origin(system: System, analyses: Analyses) -> Iterator[Finding]:
         raise NotApplicable
     for path, route in unused_origins(system):
         because = f"'{path[-1]}' has no value at `{route}`"
-        write = f"Use the path of a value that '{path[-1]}' sets, or remove the entry."
-        fact = NoEffect(holder_of(system, path), f"origins[{json.dumps(route)}]", because, write, shown="origins")
+        remedy = f"Use the path of a value that '{path[-1]}' sets, or remove the entry."
+        fact = NoEffect(holder_of(system, path), f"origins[{json.dumps(route)}]", because, remedy, shown="origins")
         yield no_effect_finding(fact, "an `origins` entry matches no value")
 
 
@@ -217,6 +217,6 @@ def unused_misread(system: System, analyses: Analyses) -> Iterator[Finding]:
     if layers is None:
         raise NotApplicable
     for path, reason in layers.idle:
-        write = "Use the path of a value that the deployment files set, or remove the entry."
-        fact = NoEffect(holder_of(system, path), "", f"in the deployment files {reason}", write, shown="misread")
+        remedy = "Use the path of a value that the deployment files set, or remove the entry."
+        fact = NoEffect(holder_of(system, path), "", f"in the deployment files {reason}", remedy, shown="misread")
         yield no_effect_finding(fact, "a `misread` entry matches nothing")

@@ -81,8 +81,10 @@ def derived_and_stated_load_differ(component: Component, analyses: Analyses) -> 
         if not isinstance(stated_load, int | float) or not stated_load:
             continue
         ratio = derived / stated_load
-        if LESS <= ratio <= MORE:
+        is_within_tolerance = LESS <= ratio <= MORE
+        if is_within_tolerance:
             continue
+
         name = f"'{component.label}'"
         stated_text = show(stated_load, "/s")
         sent_text = show(derived, "/s")
@@ -90,7 +92,10 @@ def derived_and_stated_load_differ(component: Component, analyses: Analyses) -> 
         declared = f"{'a peak load' if part == 'total' else part} of {stated_text}"
         if part != "total":
             stated_text = declared
-        is_certain = ratio > MORE and analyses.coinciding_peaks.certain(component, part) > stated_load
+
+        sends_more = ratio > MORE
+        # The excess is certain if the peaks that are known to coincide already cause it.
+        is_certain = sends_more and analyses.coinciding_peaks.certain(component, part) > stated_load
         is_measured = was_measured(component, field)
         remedy: Remedy = either(
             "Measure the peak and update the manifest", f"Correct the rates and shares of the calls to {name}"
@@ -98,27 +103,12 @@ def derived_and_stated_load_differ(component: Component, analyses: Analyses) -> 
         if is_measured:
             remedy = _remedy_for_measured_load(component, field, ratio)
             is_certain = is_certain and _is_contradicted(component, stated_load, part)
-        if is_measured and ratio > MORE:
-            message = (
-                f"{name} declares {declared} (measured), but its callers in the manifest would send {sent_text}. "
-                "Checks use the measured value"
-            )
-        elif is_certain:
-            message = f"{name} declares {declared}, but its callers send {sent_text}"
-        elif ratio > MORE:
-            message = (
-                f"{name} declares {declared}, but its callers send up to {sent_text} if they peak at the same time"
-            )
-        else:
-            message = (
-                f"{name} declares {declared}, but its known callers send only {sent_text}, "
-                "so some callers are missing from the manifest"
-            )
+        mismatch = _describe_mismatch(sent_text, sends_more=sends_more, is_measured=is_measured, is_certain=is_certain)
         yield Finding(
             at=component,
             field=field,
             severity=WARNING if is_certain else INFO,
-            message=message,
+            message=f"{name} declares {declared}{mismatch}",
             summary=f"{name} declares {stated_text}, callers send {sent_text}",
             exposure=ratio if is_certain else None,
             evidence=(
@@ -131,6 +121,17 @@ def derived_and_stated_load_differ(component: Component, analyses: Analyses) -> 
         )
 
 
+def _describe_mismatch(sent_text: str, *, sends_more: bool, is_measured: bool, is_certain: bool) -> str:
+    """Return the text that follows "'api' declares a peak load of 10/s", and says what its callers send instead."""
+    if not sends_more:
+        return f", but its known callers send only {sent_text}, so some callers are missing from the manifest"
+    if is_measured:
+        return f" (measured), but its callers in the manifest would send {sent_text}. Checks use the measured value"
+    if is_certain:
+        return f", but its callers send {sent_text}"
+    return f", but its callers send up to {sent_text} if they peak at the same time"
+
+
 def _rate_below_requests(publish: Publish, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if a declared publish `rate` is below the rate that `share` and `per_request` imply."""
     rate = publish.spec.rate
@@ -139,11 +140,15 @@ def _rate_below_requests(publish: Publish, analyses: Analyses) -> Iterator[Findi
         return
     requests = analyses.load.at_least(publisher)
     sent = analyses.load.traffic.known_rate_of_requests(publish, requests)
-    if sent <= MORE * rate:
+    tolerated_rate = MORE * rate
+    if sent <= tolerated_rate:
         return
-    # Peaks at different times never arrive together.
+    # Peaks at different times never arrive together, so only those known to coincide make the excess certain.
     sure_requests = stated(publisher.spec, "load.peak") or analyses.coinciding_peaks.certain(publisher)
-    is_certain = sent * min(1.0, sure_requests / requests) > rate if requests else True
+    is_certain = True
+    if requests:
+        coinciding_share = min(1.0, sure_requests / requests)
+        is_certain = sent * coinciding_share > rate
     rate_text = show(rate, "/s")
     sent_text = show(sent, "/s")
     yield Finding(
@@ -163,9 +168,10 @@ def _rate_below_requests(publish: Publish, analyses: Analyses) -> Iterator[Findi
 
 
 def _is_contradicted(component: Component, measured: float, part: str) -> bool:
-    """Return whether the load that contradicts a measurement comes from hand-written values.
+    """Return whether hand-written values, rather than imported or default ones, contradict a measured load.
 
-    `part` is the kind of load: "total", "reads" or "writes".
+    They do if a flow has a higher hand-written `peak`, or every call has a hand-written `share` or `per_request`.
+    `part` selects the calls: "total", "reads" or "writes".
     """
     for flow in component.entered_by:
         if is_typed(flow, "peak") and need(flow, "peak") > measured:
@@ -215,5 +221,5 @@ def _catches_up(component: Component, analyses: Analyses) -> bool:
     """
     if not isinstance(component, Service) or not analyses.load.only_consumes(component):
         return False
-    mean_rate = analyses.load.to_keep_up_with(component)[0]
+    mean_rate, _exact_rate = analyses.load.to_keep_up_with(component)  # the first is a lower bound
     return bool(0 < mean_rate <= need(component, "load.peak"))

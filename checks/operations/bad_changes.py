@@ -136,13 +136,13 @@ def all_at_once_deploy(system: System, analyses: Analyses) -> Iterator[Finding]:
         operations: {monitoring: {detection: 5m}}
     """
     classes = classes_of(system).items()
-    names = [
+    unstaged_code_changes = [
         name
         for name, spec in classes
         if re.search(CODE_CHANGE_NAMES, name.lower()) and not isinstance(spec.steps, list)
     ]
     budgets: dict[str, Allowance] = {}
-    for name in names:
+    for name in unstaged_code_changes:
         _, budget = _affected_flows_and_budget(system, system.manifest.changes[name], analyses)
         if budget:
             budgets[name] = budget
@@ -174,23 +174,9 @@ def _fast_deploy_findings(system: System, name: str, strictest: Allowance, analy
         raise Unknown(key_route("changes", name, "restore") if restore is None else "operations.monitoring.detection")
     if not exceeds(restore, strictest.allowed):
         return
-    replaced = [
-        component
-        for component in analyses.requests.needed_by([strictest.flow])
-        if _replaces_all(component) and component.system is system
-    ]
-    times = {
-        component: time_of_deploy(component, scheduled=is_scheduled(component, analyses.knowledge))
-        for component in replaced
-        if takes(spec, system, component)
-    }
-    fast_deploys = {
-        component: time.value for component, time in times.items() if isinstance(time, Known) and time.value < detection
-    }
+
+    fast_deploys = _deploys_faster_than(detection, system, spec, strictest.flow, analyses)
     if not fast_deploys:
-        missing = [field for time in times.values() if isinstance(time, Unknown) for field in time.fields]
-        if missing:
-            raise Unknown(*missing)
         return
     service = min(fast_deploys, key=lambda component: fast_deploys[component])
     duration_text = f"within {show(fast_deploys[service], 's')}" if fast_deploys[service] else "at once"
@@ -215,6 +201,29 @@ def _fast_deploy_findings(system: System, name: str, strictest: Allowance, analy
         remedy=release_in_steps(system, strictest.allowed / restore),
         related=(Related(service, "is fully deployed before an alert fires", "deploy"),),
     )
+
+
+def _deploys_faster_than(
+    seconds: float, system: System, spec: ChangeSpec, flow: Flow, analyses: Analyses
+) -> dict[Component, float]:
+    """Return the deploy time of each service of the flow that the change fully replaces in less than `seconds`.
+
+    Raises Unknown if there is none, but the time of some deploy is unknown.
+    """
+    fast_deploys: dict[Component, float] = {}
+    missing: list[str] = []
+    for component in analyses.requests.needed_by([flow]):
+        is_replaced = _replaces_all(component) and component.system is system and takes(spec, system, component)
+        if not is_replaced:
+            continue
+        time = time_of_deploy(component, scheduled=is_scheduled(component, analyses.knowledge))
+        if isinstance(time, Unknown):
+            missing += time.fields
+        elif isinstance(time, Known) and time.value < seconds:
+            fast_deploys[component] = time.value
+    if missing and not fast_deploys:
+        raise Unknown(*missing)
+    return fast_deploys
 
 
 def _replaces_all(component: Component) -> bool:
@@ -316,22 +325,21 @@ def _change_rollback_findings(system: System, analyses: Analyses) -> Iterator[Fi
         raise NotApplicable
     for name, spec in classes.items():
         if spec.rollback != NONE or spec.flags:
-            continue
-        flows, strictest = _affected_flows_and_budget(system, spec, analyses)
+            continue  # a feature flag can undo a change too
+        flows, budget = _affected_flows_and_budget(system, spec, analyses)
         if not flows:
             continue
-        if spec.restore is not None and (strictest is None or not exceeds(float(spec.restore), strictest.allowed)):
-            continue
+        if spec.restore is not None and (budget is None or not exceeds(float(spec.restore), budget.allowed)):
+            continue  # the declared time to fix forward exceeds no error budget
+
         bad_per_year = None if spec.per is None or spec.failure_rate is None else spec.per * spec.failure_rate * YEAR
         frequency_text = (
             ""
             if bad_per_year is None
             else f". Bad changes are expected at a rate of {show(round(bad_per_year, 1))} per year"
         )
-        flow_name = strictest.flow.name if strictest is not None else flows[0].name
-        budget_text = (
-            "" if strictest is None else f". The error budget is {show(strictest.allowed, 's')} {strictest.period}"
-        )
+        flow_name = budget.flow.name if budget is not None else flows[0].name
+        budget_text = "" if budget is None else f". The error budget is {show(budget.allowed, 's')} {budget.period}"
         yield Finding(
             at=_change_element(system, name),
             field="rollback",
@@ -476,18 +484,19 @@ def first_step_too_large(system: System, analyses: Analyses) -> Iterator[Finding
         raise NotApplicable
     missing: list[str] = []
     for name, spec in classes.items():
-        _, strictest = _affected_flows_and_budget(system, spec, analyses)
-        if strictest is None or strictest.flow.entry is None:
+        _, budget = _affected_flows_and_budget(system, spec, analyses)
+        if budget is None or budget.flow.entry is None:
             continue
-        first_target = (*behind_entries(spec, system, [strictest.flow]), *around_entry(spec, strictest.flow))[0]
+        changed_components = [*behind_entries(spec, system, [budget.flow]), *around_entry(spec, budget.flow)]
         restore = time_to_restore(system, spec)
-        share = exposed_share(system, spec, first_target).least
+        share = exposed_share(system, spec, changed_components[0]).least
+        # A manual recovery is a lower bound for an undeclared time, so it counts only if it is already too long.
         if restore is None and spec.rollback != "automatic":
-            restore = _recovery_time_over_budget(system, strictest.allowed / share) if share else None
+            restore = _recovery_time_over_budget(system, budget.allowed / share) if share else None
         if restore is None:
             missing.append(key_route("changes", name, "restore"))
-        elif share < 1 and exceeds(share * restore, strictest.allowed):
-            yield _large_first_step_finding(system, name, share, restore, strictest)
+        elif share < 1 and exceeds(share * restore, budget.allowed):
+            yield _large_first_step_finding(system, name, share, restore, budget)
     if missing:
         raise Unknown(*missing)
 

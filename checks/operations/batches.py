@@ -121,7 +121,10 @@ def one_message_repeats_its_batch(consume: Consume, analyses: Analyses) -> Itera
 
 
 def _repeat_may_be_harmless(consume: Consume) -> bool:
-    """Return whether redelivering a whole batch may be harmless."""
+    """Return whether redelivering a whole batch may be harmless.
+
+    It may be if the batch is processed as one unit, or if deliveries are limited and have no side effects.
+    """
     batch = consume.spec.batch
     # A consumer that waits this long for a batch to fill processes it as one unit.
     if not isinstance(batch, int) and (stated(batch, "delay") or 0) >= LONG_WAIT:

@@ -134,22 +134,25 @@ def buffer_shorter_than_outage(edge: Publish | Consume, analyses: Analyses) -> I
         return
     if isinstance(edge, Publish):
         outages = outages_of(topic.broker)
-        endurance = need(edge, buffer_of(edge, analyses.load))
+        time_to_fill = need(edge, buffer_of(edge, analyses.load))
     else:
         queue = queue_of(topic, analyses.load)
         if queue is None:
             raise NotApplicable
-        endurance = need(edge, queue)
+        time_to_fill = need(edge, queue)
         outages = manual_recovery(edge.system)
     if not outages:
         raise Unknown("operations.response.mitigate")
-    longer_outages = [outage for outage in outages if exceeds(outage.seconds, endurance.seconds)]
+
+    longer_outages = [outage for outage in outages if exceeds(outage.seconds, time_to_fill.seconds)]
     if longer_outages:
-        outage = next((candidate for candidate in longer_outages if candidate.usual), longer_outages[-1])
+        # Prefer an outage that every node failure causes. Otherwise take the longest, which is listed last.
+        routine_outages = [candidate for candidate in longer_outages if candidate.usual]
+        outage = routine_outages[0] if routine_outages else longer_outages[-1]
         finding = (
-            _producer_buffer_finding(edge, topic, endurance, outage)
+            _producer_buffer_finding(edge, topic, time_to_fill, outage)
             if isinstance(edge, Publish)
-            else _full_queue_finding(edge, topic, endurance, outage)
+            else _full_queue_finding(edge, topic, time_to_fill, outage)
         )
         yield replace(finding, also_assumes=assume_outage_matters(edge.owner, analyses))
     elif any(outage.is_assumed for outage in outages):
@@ -201,7 +204,7 @@ def _relay_backlog_findings(publish: Publish, topic: Topic, analyses: Analyses) 
         raise NotApplicable
     store = backlog.store
     endurance = backlog.lasting
-    outage = outages[-1]
+    outage = outages[-1]  # the longest
     if not exceeds(outage.seconds, endurance.seconds):
         return
     is_disk = backlog.field == "disk.size"

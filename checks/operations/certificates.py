@@ -76,14 +76,19 @@ def certificate_expiry(system: System, analyses: Analyses) -> Iterator[Finding]:
         place = Element(system, certificate.name, ("operations", "certificates", index), certificate)
         days_left = None if certificate.expires is None else (certificate.expires - analyses.today).days
         alert_before = NONE if certificate.alert_before == 0 else certificate.alert_before
-        notice_days = max(RENEWAL_DAYS, float(alert_before) / DAY) if alert_before not in (None, NONE) else RENEWAL_DAYS
         if certificate.renewal == "automatic":
-            if days_left is not None and 0 <= days_left < URGENT_DAYS:
-                if alert_before == NONE:
-                    yield _unwatched_renewal_finding(place, certificate.expires)
-                elif isinstance(alert_before, float) and days_left < alert_before // DAY:
-                    yield _stalled_renewal_finding(place, certificate.expires)
+            if days_left is None or not 0 <= days_left < URGENT_DAYS:
+                continue
+            if alert_before == NONE:
+                yield _unwatched_renewal_finding(place, certificate.expires)
+            elif isinstance(alert_before, float) and days_left < alert_before // DAY:
+                yield _stalled_renewal_finding(place, certificate.expires)
             continue
+
+        # A manual renewal is due a month ahead, or when its alert fires if that is earlier.
+        notice_days = RENEWAL_DAYS
+        if alert_before not in (None, NONE):
+            notice_days = max(RENEWAL_DAYS, float(alert_before) / DAY)
         if days_left is not None and days_left <= notice_days:
             yield _expiry_finding(place, certificate.expires, days_left)
         if alert_before == NONE:

@@ -86,17 +86,20 @@ def _conflict_finding(deployed: Object | Resource, settings: Settings, constrain
     key = constraint.required.key
     other_key = next(other for other in constraint.keys if other != key)
     other = settings.part(other_key)
-    part = settings.part(key)
+    wrong = settings.part(key)  # falsy if the required setting is absent
+
     correction = settings.correction(constraint)
-    companions = list(settings.companions({key: correction.value}))
+    further_changes = list(settings.companions({key: correction.value}))
     target = PrecautionTarget(name, frozenset([deployed.address.type]), conditions=frozenset([deployed.address.format]))
-    problem = f"conflicting `{other.name}` and `{part.name}`" if part else f"`{other.name}` without `{part.name}`"
+    problem = f"conflicting `{other.name}` and `{wrong.name}`" if wrong else f"`{other.name}` without `{wrong.name}`"
+    sentences = [f"{correction.instruction}.", *(step.as_companion for step in further_changes)]
+    precautions = [step.precaution(target, "") for step in (correction, *further_changes)]
     return CautionedFinding(
-        at=(part or other).origin,
+        at=(wrong or other).origin,
         summary=f"'{name}' has {problem}",
         message=f"'{name}' has {problem}. A deploy can fail, because {constraint.reason}",
-        remedy=capitalised(" ".join([f"{correction.instruction}.", *(step.as_companion for step in companions)])),
-        precautions=tuple(filter(None, (step.precaution(target, "") for step in (correction, *companions)))),
-        related=((other.origin, "conflicts with this setting"),) if part else (),
+        remedy=capitalised(" ".join(sentences)),
+        precautions=tuple(precaution for precaution in precautions if precaution),
+        related=((other.origin, "conflicts with this setting"),) if wrong else (),
         key=key,
     )

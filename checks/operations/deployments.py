@@ -171,33 +171,29 @@ def recreate_behind_service(service: Service | Datastore | Cache | Broker, analy
         raise NotApplicable
     if stated(service.spec, "deploy.strategy") == "blue-green" or _is_dispensable(service):
         return
+
     max_replicas = greatest(service)
-    max_unavailable = stated(service.spec, "deploy.max_unavailable")
-    if max_unavailable is None:
-        stops_all = False
-    elif isinstance(max_unavailable, float):  # a fraction of the replicas, not a count
-        stops_all = max_unavailable == 1.0
-    else:
-        stops_all = isinstance(max_replicas, Known) and max_unavailable >= max_replicas.value
+    stops_all = _allows_stopping_all(stated(service.spec, "deploy.max_unavailable"), max_replicas)
     recreates = stated(service.spec, "deploy.strategy") == "recreate"
     is_scaled_to_zero = isinstance(max_replicas, Known) and not max_replicas.value
     if is_scaled_to_zero or not (recreates or stops_all):
         return
+
     is_single = isinstance(max_replicas, Known) and max_replicas.value == 1
     noun = "replicas" if isinstance(service, Service) else "nodes"
-    count = f"all {show(max_replicas.value, noun)}" if isinstance(max_replicas, Known) else "all its instances"
-    if isinstance(max_replicas, Known) and max_replicas.value == 2:
-        count = f"both {noun}"
-    stopped_text = "its only instance before the new one starts" if is_single else f"{count} before new ones start"
+    stopped_text = _describe_stopped_instances(max_replicas, noun)
+
     change = "`deploy.max_unavailable` to " + edit("deploy.max_unavailable", 0)
     if stated(service.spec, "deploy.max_surge") == 0:  # with both at 0, no instance could ever be replaced
         change += " and `deploy.max_surge` to " + edit("deploy.max_surge", 1)
     if recreates:
         change = "`deploy.strategy` to " + implied_edit("deploy.strategy", "rolling") + "`rolling`"
     remedy = "If old and new versions can run in parallel, set " + change + "." + lock_for_rolling_deploys(service)
+
     is_fronted = selected or bool(service.entered_by)
     is_redundant = isinstance(max_replicas, Known) and not is_single
     severity = WARNING if (is_fronted and is_redundant) or analyses.promises.concern(service) else INFO
+    # In these two cases a rolling deploy would hang, because the old pod holds what the new one needs.
     if is_single and stated(service.spec, "scheduling.exclusive_volume"):
         severity = INFO
         remedy = either("Deploy during off-peak hours", "Move its data off the volume that only one node can mount")
@@ -213,6 +209,25 @@ def recreate_behind_service(service: Service | Datastore | Cache | Broker, analy
         remedy=remedy,
         cause="recreated at each deploy",
     )
+
+
+def _allows_stopping_all(max_unavailable: int | float | None, max_replicas: Known[int] | Unknown) -> bool:
+    """Return whether `max_unavailable` lets a rolling deploy stop every replica at once."""
+    if max_unavailable is None:
+        return False
+    if isinstance(max_unavailable, float):  # a fraction of the replicas, not a count
+        return max_unavailable == 1.0
+    return isinstance(max_replicas, Known) and max_unavailable >= max_replicas.value
+
+
+def _describe_stopped_instances(max_replicas: Known[int] | Unknown, noun: str) -> str:
+    """Return a phrase such as "both replicas before new ones start"."""
+    if not isinstance(max_replicas, Known):
+        return "all its instances before new ones start"
+    if max_replicas.value == 1:
+        return "its only instance before the new one starts"
+    count = f"both {noun}" if max_replicas.value == 2 else f"all {show(max_replicas.value, noun)}"
+    return f"{count} before new ones start"
 
 
 def _is_dispensable(service: Service | Datastore | Cache | Broker) -> bool:
@@ -274,15 +289,17 @@ def rollout_without_health_check(service: Service, analyses: Analyses) -> Iterat
           buy: {entry: web}
     """
     health_check = stated(service.spec, "health_check")
-    is_rolling = stated(service.spec, "deploy.strategy") == "rolling" and not is_scheduled(service, analyses.knowledge)
-    if health_check is None or not is_rolling or not is_called(service):
+    is_rolling = stated(service.spec, "deploy.strategy") == "rolling"
+    rolls_outside_kubernetes = is_rolling and not is_scheduled(service, analyses.knowledge)
+    if health_check is None or not rolls_outside_kubernetes or not is_called(service):
         raise NotApplicable
     probes = probes_of(service, "liveness", "readiness", "startup", "balancer", None)
     networks = (balancer for balancer in balancers_of(service) if not isinstance(balancer, Service))
     if any(stated(network.spec, "health_check") != NONE for network in networks):
-        return
+        return  # a load balancer may check the new instances
     if not all(probe.port_only for probe in probes):
-        return
+        return  # a probe sends a real request
+
     statement = in_manifest(service, "health_check: {kind: readiness, deep: false}")
     if probes:
         statement = in_manifest(service, "port_only: false", field_of_probe(service, probes[0]))
@@ -355,28 +372,26 @@ def deploy_resets_autoscaling(service: Service, analyses: Analyses) -> Iterator[
     reset_replicas = stated(service.spec, "deploy.replicas")
     if reset_replicas is None:
         return
+
     needed = analyses.capacity.instances_at_peak(service)
     max_replicas = greatest(service)
     if isinstance(needed, Unknown) and isinstance(rate := rate_of_one(service), Known):
         peak = analyses.load.requests(service)
         if isinstance(peak, Known) and peak.value <= reset_replicas * rate.value:
             return
+    # If the count needed at peak is unknown, assume that the autoscaler is at its maximum.
     before_deploy = needed if isinstance(needed, Known) else max_replicas
     if isinstance(before_deploy, Unknown):
         raise before_deploy
     if reset_replicas >= before_deploy.value:
         return
+
     need_text = (
         f"it needs {show(before_deploy.value)} at peak"
         if before_deploy is needed
         else f"it may be running up to {show(before_deploy.value)}"
     )
-    min_replicas = fewest(service)
-    is_slight = False
-    if before_deploy is max_replicas and isinstance(min_replicas, Known):
-        keeps_half = reset_replicas > min_replicas.value and 2 * reset_replicas >= before_deploy.value
-        loses_only_one = reset_replicas >= min_replicas.value and before_deploy.value - reset_replicas == 1
-        is_slight = keeps_half or loses_only_one
+    is_slight = before_deploy is max_replicas and _is_small_reset(service, reset_replicas, before_deploy.value)
     evidence = [Evidence("replicas after a deploy", reset_replicas), Evidence("replicas before", before_deploy.value)]
     traits: tuple[Trait, ...] = ()
     if isinstance(max_replicas, Known) and before_deploy.value == max_replicas.value:
@@ -405,8 +420,18 @@ def deploy_resets_autoscaling(service: Service, analyses: Analyses) -> Iterator[
     )
 
 
+def _is_small_reset(service: Service, reset_replicas: int, max_replicas: float) -> bool:
+    """Return whether a reset respects the autoscaler's minimum, and keeps half of its maximum or all but one."""
+    min_replicas = fewest(service)
+    if not isinstance(min_replicas, Known):
+        return False
+    keeps_half = reset_replicas > min_replicas.value and 2 * reset_replicas >= max_replicas
+    loses_only_one = reset_replicas >= min_replicas.value and max_replicas - reset_replicas == 1
+    return keeps_half or loses_only_one
+
+
 PLAIN_JOB = "a job without a tier"
-_TIERS = {"best-effort": 0, PLAIN_JOB: 1, "important": 1, "critical": 2}
+_TIER_RANKS = {"best-effort": 0, PLAIN_JOB: 1, "important": 1, "critical": 2}
 _RANKS = {
     "lowest": -2, "low": -1, "background": -1, "batch": -1, "spot": -1, "preemptible": -1,
     "default": 0, "normal": 0, "medium": 0, "standard": 0,
@@ -464,21 +489,14 @@ def priority_inverted(component: Service | Datastore | Cache | Broker | Job, ana
     tier = stated(component.spec, "tier") or ""
     if not tier and isinstance(component, Job) and not _tier(component, analyses):
         tier = PLAIN_JOB
-    if tier not in _TIERS or stated(component.spec, "scheduling.priority") is None or _priority(component) is None:
+    if tier not in _TIER_RANKS or stated(component.spec, "scheduling.priority") is None or _priority(component) is None:
         raise NotApplicable
     if not _can_evict_others(component):
         return
-    victims = [
-        other
-        for other in component.system.components.values()
-        if isinstance(other, Placed) and _TIERS.get(_tier(other, analyses), -1) > _TIERS[tier]
-        if _shares_a_cluster(component, other)
-        and is_scheduled(other, analyses.knowledge)
-        and _outranks(component, other)
-    ]
+    victims = list(_more_important_evictable(component, tier, analyses))
     if not victims:
         return
-    victim = max(victims, key=lambda other: _TIERS[_tier(other, analyses)])
+    victim = max(victims, key=lambda other: _TIER_RANKS[_tier(other, analyses)])
     priority, victim_priority = (stated(holder.spec, "scheduling.priority") for holder in (component, victim))
     tier_text = tier if tier == PLAIN_JOB else f"{tier} tier"
     more_text = f" and {show(len(victims) - 1)} more" if len(victims) > 1 else ""
@@ -503,6 +521,18 @@ def priority_inverted(component: Service | Datastore | Cache | Broker | Job, ana
     )
 
 
+def _more_important_evictable(component: Component, tier: str, analyses: Analyses) -> Iterator[Component]:
+    """Yield the Kubernetes workloads in the component's cluster that are above `tier` but have a lower priority."""
+    for other in component.system.components.values():
+        is_more_important = (
+            isinstance(other, Placed) and _TIER_RANKS.get(_tier(other, analyses), -1) > _TIER_RANKS[tier]
+        )
+        if not is_more_important or not _shares_a_cluster(component, other):
+            continue
+        if is_scheduled(other, analyses.knowledge) and _outranks(component, other):
+            yield other
+
+
 def _tier(component: Component, analyses: Analyses) -> str:
     """Return the component's declared tier, or the tier implied by its dependants, or "" if there is neither."""
     if stated_tier := stated(component.spec, "tier"):
@@ -525,13 +555,16 @@ def _outranks(first: Component, second: Component) -> bool:
     if first_priority is None or second_priority is None:
         return False
     # A name says only on which side of the default a priority is: `high` may be more than 1000.
-    first_is_named, second_is_named = (
-        bool(re.search("[a-z]{2}", str(stated(component.spec, "scheduling.priority") or 0).lower()))
-        for component in (first, second)
-    )
-    straddle_default = first_priority * second_priority <= 0
-    are_comparable = first_is_named == second_is_named or straddle_default
+    have_same_notation = _has_named_priority(first) == _has_named_priority(second)
+    straddle_default = first_priority * second_priority <= 0  # the default priority is 0
+    are_comparable = have_same_notation or straddle_default
     return are_comparable and first_priority > second_priority
+
+
+def _has_named_priority(component: Component) -> bool:
+    """Return whether the priority is a name such as `high`, rather than a number such as `1000` or `1e6`."""
+    priority = str(stated(component.spec, "scheduling.priority") or 0)
+    return bool(re.search("[a-z]{2}", priority.lower()))
 
 
 def _priority(component: Component) -> float | None:
@@ -547,5 +580,8 @@ def _priority(component: Component) -> float | None:
 
 def _shares_a_cluster(first: Component, second: Component) -> bool:
     """Return whether the components share a cluster, or may do so because one doesn't set `runs_on`."""
-    clusters = [set(stated(component.spec, "runs_on") or ()) for component in (first, second)]
-    return not all(clusters) or not clusters[0].isdisjoint(clusters[1])
+    first_clusters = set(stated(first.spec, "runs_on") or ())
+    second_clusters = set(stated(second.spec, "runs_on") or ())
+    if not first_clusters or not second_clusters:
+        return True
+    return not first_clusters.isdisjoint(second_clusters)

@@ -185,16 +185,12 @@ def _unguarded_command_findings(system: System) -> Iterator[Finding]:
 
 def _is_guarded(guard: Any) -> bool:
     """Return whether the command has a limit, a minimum, a retention, a dry run or soft deletion."""
-    limit_allows_everything = (
-        isinstance(guard.limit, float) and guard.limit >= 1
-    )  # a float is a fraction, and an int a count
-    is_bounded = (guard.limit not in (None, NONE) and not limit_allows_everything) or guard.minimum not in (
-        None,
-        NONE,
-        0,
-    )
+    # A float is a fraction, and an int is a count.
+    limit_allows_everything = isinstance(guard.limit, float) and guard.limit >= 1
+    has_limit = guard.limit not in (None, NONE) and not limit_allows_everything
+    has_minimum = guard.minimum not in (None, NONE, 0)
     retains_data = bool(guard.retention) and guard.soft is not False
-    return is_bounded or retains_data or any(stated(guard, name) is True for name in SAFETY_FIELDS)
+    return has_limit or has_minimum or retains_data or any(stated(guard, name) is True for name in SAFETY_FIELDS)
 
 
 def _is_guarded_by_targets(guard: Any, system: System) -> bool:
@@ -210,7 +206,8 @@ def _withstands(target: Component, guard: Any) -> bool:
     destroys = any(word in action for word in ("destroy", "terraform", "teardown", "terminate"))
     # Soft deletion and versions bring back records, but no table or volume. Deletion protection keeps only the whole
     # resource.
-    if destroys or (deletes and re.search(f"({'|'.join(WHOLE_RESOURCES)})s?(?![a-z])", action)):
+    whole_resource_pattern = f"({'|'.join(WHOLE_RESOURCES)})s?(?![a-z])"  # such as "table" or "volumes"
+    if destroys or (deletes and re.search(whole_resource_pattern, action)):
         return bool(switch_for("deletion-protection", target))
     keeps_deleted_records = stated(target.spec, "delete.mode") == "soft" or keeps_versions(target)
     return keeps_deleted_records and guard.soft is not False and deletes

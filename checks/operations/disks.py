@@ -134,18 +134,23 @@ def disk_full_within_horizon(store: Datastore, analyses: Analyses, options: Hori
     if store.spec.growth is None and disk and NEARLY_FULL * disk <= data <= disk:
         yield _nearly_full_finding(store, data, disk)
         return
+
     # Assume an empty disk if the data size is unknown, because growth alone may be enough to fill it.
     use = need(store, disk_use(store, size_if_unknown=0.0 if store.spec.growth and disk is not None else None))
-    forecast = forecast_for(store, use.months, analyses.today)
+    # All months count from the date on which the data was measured.
+    months_until_full = use.months
+    forecast = forecast_for(store, months_until_full, analyses.today)
     months_past = forecast.months_passed
     months_ahead = months_past + options.months
     if not exceeds(use.after(months_ahead), use.disk):
-        need(store, "size")
+        need(store, "size")  # raises Unknown if the disk was only assumed to be empty
         return
-    is_soon = use.months - months_past <= URGENT_MONTHS
-    state = _describe_filling(forecast) if use.months else "is already full"
-    enough = at_least(use.after(months_ahead), "B")
-    lasting = round_up(use.after(max(months_ahead, months_past + YEAR_IN_MONTHS)) / NEAR, "B")
+
+    is_soon = months_until_full - months_past <= URGENT_MONTHS
+    state = _describe_filling(forecast) if months_until_full else "is already full"
+    minimum_size = at_least(use.after(months_ahead), "B")
+    months_to_cover = max(months_ahead, months_past + YEAR_IN_MONTHS)
+    advised_size = round_up(use.after(months_to_cover) / NEAR, "B")
     data_text = "" if store.spec.size is None else f"takes up {show(use.data, 'B')}{forecast.as_of} and "
     yield Finding(
         at=store,
@@ -164,13 +169,13 @@ def disk_full_within_horizon(store: Datastore, analyses: Analyses, options: Hori
             Evidence("disk of a node", use.disk, "B"),
             Evidence("data on a node", use.data, "B"),
             Evidence("growth a month", use.growth, "B"),
-            forecast_evidence("months until full", use.months, forecast),
+            forecast_evidence("months until full", months_until_full, forecast),
         ),
         formula="months until full = (disk - data) / growth",
-        clears=(Clear("disk.size", enough.value, enough.text, WARNING),),
+        clears=(Clear("disk.size", minimum_size.value, minimum_size.text, WARNING),),
         remedy=(
             "Raise `disk.size` to "
-            + edit("disk.size", lasting.text)
+            + edit("disk.size", advised_size.text)
             + ", enough for over a year."
             + _advise_missing_alert(store)
         ),
@@ -282,18 +287,24 @@ def disk_alert(store: Datastore | Broker, analyses: Analyses, options: Notice) -
     if alert != NONE and alert >= FLOOD_STAGE and _has_usual_flood_stage(store, analyses):
         yield _read_only_before_alert_finding(store, float(alert), analyses)
         return
+
+    # The remaining cases depend on how fast a datastore's disk fills.
     use = need(store, disk_use(store))
     if not use.growth or use.data >= use.disk:
         return
     forecast = forecast_for(store, use.months, analyses.today)
     is_missing = alert == NONE
-    free = use.disk - (use.data if is_missing else max(use.data, float(alert) * use.disk))
+    # Without an alert, or once the data is past it, the time left counts from today's data.
+    used_at_alert = use.data if is_missing else max(use.data, float(alert) * use.disk)
+    free = use.disk - used_at_alert
     seconds_left = free / use.growth * MONTH
     if is_missing and forecast.is_distant:
         return
     if not is_missing and seconds_left >= options.days * DAY:
         return
-    highest_alert = 1 - options.days * DAY / MONTH * use.growth / use.disk
+
+    growth_during_notice = options.days * DAY / MONTH * use.growth
+    highest_alert = 1 - growth_during_notice / use.disk
     problem = f"'{store.label}' has no disk space alert"
     summary = f"'{store.label}' has no disk space alert"
     if not is_missing:
@@ -319,7 +330,8 @@ def _no_alert_finding(store: Datastore | Broker) -> Finding:
     from archlint.analysis.operations.alarms import meant_for
 
     growth_limit = setting_for("disk-grows-to", store)
-    alarm = meant_for(store)
+    broken_alarm = meant_for(store)
+    # An autoscaling limit of 0 switches storage autoscaling off.
     has_fixed_size = growth_limit is not None and not bytes_in(growth_limit)
     fixed_text = " and no storage autoscaling" if has_fixed_size else ""
     return Finding(
@@ -333,7 +345,7 @@ def _no_alert_finding(store: Datastore | Broker) -> Finding:
         remedy="Add an alarm on `FreeStorageSpace`, or enable storage autoscaling (`MaxAllocatedStorage`)."
         if has_fixed_size
         else _advise_alert(),
-        caused_by=alarm and Related(*alarm),
+        caused_by=broken_alarm and Related(*broken_alarm),
     )
 
 

@@ -106,6 +106,8 @@ def health_check_can_remove_everything(service: Service, analyses: Analyses) -> 
     probes = deep_probes(service)
     if not probes:
         return
+    # Some load balancers keep routing when every instance is unhealthy, so a balancer's probe counts only if its effect
+    # is known.
     proxies = [*balancers_of(service), *(call.caller for call in service.incoming_calls)]
     is_effect_known = (
         is_replaced_by_any_probe(service)

@@ -66,7 +66,7 @@ def hung_instance_stays_in_rotation(service: Service, analyses: Analyses) -> Ite
     count = need(service, fewest(service))
     if not stays_in_rotation(service, count):
         return
-    share = hanging_share(service, 1, count)
+    share = hanging_share(service, hung=1, count=count)
     yield Finding(
         at=service,
         field="health_check",

@@ -107,12 +107,16 @@ def incident_tools_depend_on_the_incident(system: System, analyses: Analyses) ->
     has_unresolved_reference = False
     for tool in TOOLS:
         references = _tool_dependencies(system, tool)
-        tool_components = [resolved for name in references if (resolved := _find_component(system, name)) is not None]
-        has_unresolved_reference = has_unresolved_reference or any(
-            "/" in name and _find_component(system, name) is None for name in references
-        )
+        tool_components = []
+        for name in references:
+            resolved = _find_component(system, name)
+            if resolved is not None:
+                tool_components.append(resolved)
+            elif "/" in name:  # a component of another system that isn't loaded
+                has_unresolved_reference = True
         for component in _shared_dependencies(tool_components, lambda component: component in needed):
             tools_lost_with.setdefault(component, []).append(tool)
+
     place = Element(system, "independence", ("operations", "independence"), independence)
     for component, tools in tools_lost_with.items():
         yield from (_shared_component_finding(place, component, tool) for tool in tools)
@@ -131,14 +135,17 @@ def _shared_domain_findings(
         references = list(_tool_dependencies(system, tool)) if tool in FROM_OUTSIDE else []
         if not references:
             continue
-        tool_domains = lost_with(
-            shared_graph().needed_by(_find_components(system, references), with_timers=True), analyses.single_failures
-        )
+        # Both mappings go from a failure domain to a component that is lost with it.
+        tool_needs = shared_graph().needed_by(_find_components(system, references), with_timers=True)
+        tool_domains = lost_with(tool_needs, analyses.single_failures)
         needed = needed_by_users(system)
-        user_domains = (
-            primaries(needed) if tool == "failover_controller" else lost_with(needed, analyses.single_failures)
-        )
-        candidate_domains = [*tool_domains, *(place for place in user_domains if references == [place.name])]
+        if tool == "failover_controller":  # it is needed when a primary's zone fails
+            user_domains = primaries(needed)
+        else:
+            user_domains = lost_with(needed, analyses.single_failures)
+
+        named_by_tool = [place for place in user_domains if references == [place.name]]
+        candidate_domains = [*tool_domains, *named_by_tool]
         domain = next((place for place in candidate_domains if place in user_domains), None)
         if domain is not None:
             where = domain.quoted_label
@@ -208,9 +215,9 @@ def _key_of_domain(domain: Domain) -> str:
 def _severity_of_loss(tool: str, component: Component) -> Severity:
     """Return the severity of losing an incident tool, such as `paging`, along with the component."""
     if tool == "deploy" and stated(component.spec, "plane") == "control":
-        return INFO
+        return INFO  # every deploy needs a control plane
     if tool == "rollback" and is_platform(component):
-        return WARNING
+        return WARNING  # the component is the cluster that runs the services
     return ERROR if tool in NEEDED_TO_REPAIR else WARNING
 
 

@@ -136,26 +136,35 @@ def _offline_change_findings(store: Datastore, element: Element, analyses: Analy
     restore_seconds = restore_time(store)
     records = store.spec.records
     allowed = None if budget is None else budget.allowed
+
+    # A rewrite takes about as long as a restore. Without that time, the size of a shard stands in for it.
     exceeds_budget = restore_seconds is not None and allowed is not None and exceeds(float(restore_seconds), allowed)
     size_limit = min(HEAVY_BYTES, allowed * REWRITE_RATE) if allowed else HEAVY_BYTES
     has_large_shards = restore_seconds is None and (store.spec.size or 0) / (store.spec.shards or 1) >= size_limit
-    if not exceeds_budget and not has_large_shards and (records is None or records < HUGE_RECORDS):
+    has_huge_count = records is not None and records >= HUGE_RECORDS
+    if not (exceeds_budget or has_large_shards or has_huge_count):
         if records is None and (restore_seconds is None or allowed is None):
             raise Unknown("records")
         return
+
     users = f"the '{slo.flow.name}' flow" if slo is not None else "its clients"
     duration_text = (
         "" if restore_seconds is None else f" for about {show(restore_seconds, 's')} (estimated from the restore time)"
     )
-    limit = f". The error budget is {show(budget.allowed, 's')} {budget.period}" if exceeds_budget and budget else ""
-    size = "all records" if records is None else f"{_record_count_text(records)} records"
-    size += f" ({show(given(store.spec.size), 'B')})" if has_large_shards else ""
+    budget_text = (
+        f". The error budget is {show(budget.allowed, 's')} {budget.period}" if exceeds_budget and budget else ""
+    )
+    size_text = "all records" if records is None else f"{_record_count_text(records)} records"
+    size_text += f" ({show(given(store.spec.size), 'B')})" if has_large_shards else ""
     field = "schema_changes" if element is store else "strategy"
     yield Finding(
         at=element,
         field=field,
         severity=WARNING if analyses.promises.concern(store) else INFO,
-        message=f"An offline schema change on '{store.label}' rewrites {size}, blocking {users}{duration_text}{limit}",
+        message=(
+            f"An offline schema change on '{store.label}' rewrites {size_text}, "
+            f"blocking {users}{duration_text}{budget_text}"
+        ),
         summary=f"schema changes block '{store.label}'",
         exposure=float(restore_seconds) / allowed if exceeds_budget and restore_seconds and allowed else None,
         evidence=(
@@ -268,16 +277,18 @@ def multi_leader_across_continents(store: Datastore, analyses: Analyses) -> Iter
         return
     if len(writer_regions) == 1:
         return
+
     geography = analyses.geography
-    pairs = {
+    round_trips = {
         pair: geography.rtt(*pair) or _least_round_trip(pair)
         for pair in combinations(sorted(geography.regions(store)), 2)
     }
-    far_pairs = {pair: rtt for pair, rtt in pairs.items() if rtt is not None and rtt >= FAR_ROUND_TRIP}
+    far_pairs = {pair: rtt for pair, rtt in round_trips.items() if rtt is not None and rtt >= FAR_ROUND_TRIP}
     if not far_pairs:
-        if any(rtt is None for rtt in pairs.values()):
+        if any(rtt is None for rtt in round_trips.values()):
             raise Unknown("topology.links")
         return
+
     (region, other_region), rtt = max(far_pairs.items(), key=lambda entry: entry[1])
     lag = stated(store.spec, "replication.lag_p99")
     writes = analyses.load.writes(store)
@@ -314,8 +325,13 @@ def _writing_regions(store: Datastore, analyses: Analyses) -> set[str]:
 
 def _least_round_trip(regions: tuple[str, str]) -> float | None:
     """Return an assumed round trip in seconds if the region names belong to two continents, or else None."""
-    continents = {next((pattern for pattern in CONTINENTS if re.search(pattern, name)), None) for name in regions}
-    return FAR_ROUND_TRIP if None not in continents and len(continents) > 1 else None
+    continents = set()
+    for name in regions:
+        continent = next((pattern for pattern in CONTINENTS if re.search(pattern, name)), None)
+        if continent is None:
+            return None
+        continents.add(continent)
+    return FAR_ROUND_TRIP if len(continents) > 1 else None
 
 
 def _states_per_request_max(edge: Call | Publish) -> bool:
@@ -379,13 +395,19 @@ def celebrity_fan_out(edge: Call | Publish, analyses: Analyses) -> Iterator[Find
     if isinstance(spare, Unknown) or isinstance(allowed, Unknown):
         raise Unknown(*(field for value in (spare, allowed) if isinstance(value, Unknown) for field in value.fields))
     time = float(fan_out) / spare.value if spare.value > 0 else float("inf")
-    if not exceeds(time, allowed.value) and isinstance(load := _target_load(edge, target, analyses), Unknown):
-        raise Unknown(*load.fields)
-    if spare.value <= 0 or not exceeds(time, allowed.value):
+    if not exceeds(time, allowed.value):
+        # An unknown load was counted as 0, which can't prove that the fan-out fits.
+        load = _target_load(edge, target, analyses)
+        if isinstance(load, Unknown):
+            raise Unknown(*load.fields)
+        return
+    if spare.value <= 0:
         return  # without free capacity, the everyday load is the problem, and other checks report it
+
     largest_fan_out = at_most(spare.value * allowed.value)
     noun = "messages" if isinstance(edge, Publish) else "calls"
     exposure = time / allowed.value if allowed.value else None
+    # The evidence also shows the result without uneven load and the target's other work.
     nominal = _free_capacity(edge, target, analyses, is_nominal=True)
     share_of_nominal = spare.value / nominal.value if isinstance(nominal, Known) else 1.0
     yield Finding(
@@ -434,12 +456,15 @@ def _free_capacity(
     """
     peak = _target_load(edge, target, analyses)
     load = peak.value if isinstance(peak, Known) else 0.0
+
     if isinstance(target, Topic):
         groups = [consumer_usage(consume, analyses.load) for consume in target.consumers]
-        known = [group for group in groups if group is not None and group.basis.proves_room]
-        if not known or len(known) < len(groups):
+        groups_with_capacity = [group for group in groups if group is not None and group.basis.proves_room]
+        if not groups_with_capacity or len(groups_with_capacity) < len(groups):
             return Unknown("consumes.*.per_instance")
-        return Known(min(group.if_even.limit if is_nominal else group.limit for group in known) - load)
+        slowest_group_rate = min(group.if_even.limit if is_nominal else group.limit for group in groups_with_capacity)
+        return Known(slowest_group_rate - load)
+
     if isinstance(target, Datastore | Cache):
         part = "reads" if isinstance(edge, Call) and edge.reads else "writes"
         field = f"capacity.{part}"
@@ -447,6 +472,7 @@ def _free_capacity(
         if usage is None:
             return Unknown(field)
         return Known(usage.limit - load if is_nominal else usage.available - usage.peak)
+
     if isinstance(target, Service):
         return combine(lambda rate, count: rate * count - load, rate_of_one(target), greatest(target))
     limits = [float(limit) for limit in (stated(target.spec, "capacity.rate"), rate_limit(target)) if limit]
@@ -457,15 +483,12 @@ def _allowed_busy_time(edge: Call | Publish, target: Component, analyses: Analys
     """Return the seconds for which the largest request may keep the target busy."""
     if isinstance(edge, Call) and not edge.spec.asynchronous:
         return try_limit(edge)
-    lags = (
-        []
-        if not isinstance(target, Topic)
-        else [consume.spec.max_lag for consume in target.consumers if consume.spec.max_lag]
-    )
-    completions = [
-        objective.value
-        for component in (edge.owner, target)
-        if (objective := analyses.objectives.completion(component))
-    ]
-    limits = [float(limit) for limit in (*lags, *completions) if limit is not None]
+    # No caller waits, so the consumers' allowed lag and the SLOs for completion set the limit.
+    limits = []
+    if isinstance(target, Topic):
+        limits = [float(consume.spec.max_lag) for consume in target.consumers if consume.spec.max_lag]
+    for component in (edge.owner, target):
+        completion = analyses.objectives.completion(component)
+        if completion and completion.value is not None:
+            limits.append(float(completion.value))
     return Known(min(limits, default=BUSY_AT_MOST))

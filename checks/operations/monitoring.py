@@ -82,27 +82,31 @@ def monitoring_depends_on_what_it_watches(system: System, analyses: Analyses) ->
     if monitoring is None or isinstance(monitoring, str):  # unset, or declared absent
         raise NotApplicable
     place = Element(system, "monitoring", ("operations", "monitoring"), monitoring)
-    hosts, has_foreign = _resolve_references(system, monitoring.runs_on or ())
+    hosts, has_unknown_host = _resolve_references(system, monitoring.runs_on or ())
     shared_by_host = {host: _watched_dependencies(system, host, hosts) for host in hosts}
     is_watched_from_outside = any(isinstance(host, External) and not shared_by_host[host] for host in hosts)
     if monitoring.out_of_band and is_watched_from_outside:
         return
+
     hosts_lost_with: dict[Component, list[Component]] = {}
     for host, components in shared_by_host.items():
         for component in components:
             hosts_lost_with.setdefault(component, []).append(host)
     if hosts_lost_with:
-        for component in sorted(hosts_lost_with, key=lambda component: component not in shared_by_host):
+        hosts_first = sorted(hosts_lost_with, key=lambda component: component not in shared_by_host)
+        for component in hosts_first:
             yield _shared_component_finding(place, component, hosts_lost_with[component], monitoring)
         return
-    shared = _shared_zone(system, monitoring.runs_on or (), hosts, has_foreign)
-    if not shared:
-        shared = _shared_domain(system, monitoring, hosts, analyses)
-    if shared:
-        yield _shared_zone_finding(place, *shared)
+
+    # No component is shared, but a zone or another failure domain may be.
+    shared_domain = _shared_zone(system, monitoring.runs_on or (), hosts, has_unknown_host)
+    if not shared_domain:
+        shared_domain = _shared_domain(system, monitoring, hosts, analyses)
+    if shared_domain:
+        yield _shared_zone_finding(place, *shared_domain)
     elif monitoring.out_of_band is False:
         yield _in_band_finding(place)
-    elif has_foreign or (monitoring.runs_on is None and monitoring.out_of_band is None):
+    elif has_unknown_host or (monitoring.runs_on is None and monitoring.out_of_band is None):
         raise Unknown(RUNS_ON)
 
 
@@ -127,15 +131,15 @@ def _resolve_references(system: System, references: Iterable[str]) -> tuple[list
 
 
 def _shared_zone(
-    system: System, references: Iterable[str], hosts: list[Component], has_foreign: bool
+    system: System, references: Iterable[str], hosts: list[Component], has_unknown_host: bool
 ) -> tuple[str, Component] | None:
     """Return (zone label, component) if monitoring and a monitored component are confined to one zone, or None."""
     known_zones = {zone for component in system.components.values() for zone in zones(component)}
-    places = {reference for reference in references if reference in known_zones}
-    places.update(zone for component in hosts for zone in zones(component))
-    if len(places) != 1 or has_foreign or any(not zones(component) for component in hosts):
+    monitoring_zones = {reference for reference in references if reference in known_zones}
+    monitoring_zones.update(zone for component in hosts for zone in zones(component))
+    if len(monitoring_zones) != 1 or has_unknown_host or any(not zones(component) for component in hosts):
         return None
-    (zone,) = places
+    (zone,) = monitoring_zones
     confined = (
         component
         for component in system.components.values()
@@ -155,8 +159,10 @@ def _shared_domain(
     if monitoring.out_of_band or not (monitoring.domains or monitoring.runs_on):
         return None
     for domain, component in lost_with(needed_by_users(system), analyses.single_failures).items():
+        # Each placement maps a kind of domain to a name or a list of names, such as {"rack": "r1"}.
         places = [monitoring.domains] if monitoring.domains else [stated(host.spec, "domains") or {} for host in hosts]
-        is_inside = bool(places) and all(place.get(domain.kind) in (domain.name, [domain.name]) for place in places)
+        only_this_domain = (domain.name, [domain.name])
+        is_inside = bool(places) and all(place.get(domain.kind) in only_this_domain for place in places)
         if is_inside or monitoring.runs_on == [domain.name]:
             return domain.quoted_label, component
     return None
@@ -179,13 +185,18 @@ def _runs_monitoring(component: Component) -> bool:
 
 
 def _scrapes(edge: Dependency) -> bool:
-    """Return whether the edge is a scrape or a probe. Neither needs its target, because the failure is the alert."""
+    """Return whether the edge is a metrics scrape or a periodic probe of a monitored component.
+
+    Monitoring doesn't depend on such a target, because a failed scrape is what raises the alert.
+    """
     target = edge.targets[0]
     if edge.call is None or _runs_monitoring(target):
         return False
     is_timed = edge.call.spec.every is not None
     is_scraper = runs(edge.source, "prometheus")
-    return (is_timed or is_scraper) if isinstance(target, Service) else (is_timed and is_scraper)
+    if isinstance(target, Service):
+        return is_timed or is_scraper
+    return is_timed and is_scraper
 
 
 def _is_watched(system: System, component: Component, hosts: list[Component]) -> bool:
@@ -207,12 +218,14 @@ def _serves_only_monitoring(component: Component, hosts: list[Component]) -> boo
     users = [component]
     # Walk up through the dependants. The list grows during the loop.
     for user in users:
-        if user.entered_by or user not in monitoring_needs or getattr(user, "consumes", None):
+        has_other_work = user.entered_by or user not in monitoring_needs or getattr(user, "consumes", None)
+        if has_other_work:
             return False
-        if _runs_monitoring(user) and not component.system.flows:
-            continue
-        if not user.incoming and not component.system.flows:
-            return False
+        if not component.system.flows:
+            if _runs_monitoring(user):
+                continue
+            if not user.incoming:
+                return False  # it may be an entry point
         users += [edge.source for edge in user.incoming if edge.source not in users]
     return True
 

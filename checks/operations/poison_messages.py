@@ -32,6 +32,7 @@ from archlint.plugin import (
     Related,
     Remedy,
     Service,
+    Severity,
     Topic,
     Trait,
     Unknown,
@@ -69,8 +70,11 @@ def _has_delivery_limit(consume: Consume) -> bool:
 
 
 def _may_give_up(consume: Consume) -> bool:
-    """Return whether the consumer is expected to stop retrying a failed message at some point."""
-    # OPS080 accepts a dead letter topic, although a message that crashes the consumer never gets there.
+    """Return whether the consumer is expected to stop retrying a failed message.
+
+    A delivery limit, a `max_lag` or a dead-letter queue implies that.
+    """
+    # With unlimited deliveries, the consumer itself must dead-letter the message, which it can't do if it crashes.
     if deliveries_of(consume) == inf:
         return _has_dead_letters(consume) and stated(consume.consumer.spec, "on_bad_input") != "crash"
     return _has_delivery_limit(consume) or consume.spec.max_lag is not None
@@ -172,25 +176,30 @@ def dead_letter_missing(subject: Consume | Topic, analyses: Analyses) -> Iterato
 def _topic_findings(topic: Topic, analyses: Analyses) -> Iterator[Finding]:
     """Yield findings if the topic never retries, or a dead-letter queue is missing, unwatched or expires early."""
     queues = _dead_letter_queues_of(topic)
+    # If the topic has consumers, they get the findings about retries and a missing dead-letter queue.
     delivery_limit = None if topic.consumers else setting_for("deliveries", topic)
     if delivery_limit is not None and str(delivery_limit.value) == "1" and runs(topic, "sqs"):
         yield _single_delivery_finding(topic, topic, delivery_limit.field)
     for queue in queues:
         if queue.spec.alert is False and not queue.consumers:
             yield _unwatched_dead_letters_finding(topic, queue)
+    # In a standard SQS queue, a dead-lettered message keeps its original age.
     if queues and runs(topic, "sqs") and mode_of(topic) in (None, "standard"):
         yield from _short_dead_letter_retention_findings(topic, queues)
         return
     if topic.spec.dead_letter != NONE or topic.consumers or topic.spec.delivery == "at-most-once":
         raise NotApplicable
+    yield _no_dead_letter_queue_finding(topic, analyses)
+
+
+def _no_dead_letter_queue_finding(topic: Topic, analyses: Analyses) -> Finding:
     is_dropped = behaves(topic, "drops-failed-messages")
     fate = "dropped after the last attempt" if is_dropped else "redelivered until it expires, and is then lost"
-    yield Finding(
+    is_mild = _may_have_no_consumer(topic) or _is_short_lived(topic) or _is_low_stakes_draft(topic, analyses)
+    return Finding(
         at=topic,
         field="dead_letter",
-        severity=INFO
-        if _may_have_no_consumer(topic) or _is_short_lived(topic) or _is_low_stakes_draft(topic, analyses)
-        else WARNING,
+        severity=INFO if is_mild else WARNING,
         message=f"'{topic.name}' has no dead-letter queue, so a message that always fails is {fate}",
         summary=f"'{topic.name.rpartition('/')[2]}' has no dead-letter queue",
         also_assumes=assume_messages_matter(topic),
@@ -231,7 +240,7 @@ def _unwatched_dead_letters_finding(topic: Topic, dead_letters: Topic) -> Findin
 
     retention = dead_letters.spec.retention
     name = dead_letters.name.rpartition("/")[2]
-    alarm = meant_for(dead_letters.broker)
+    broken_alarm = meant_for(dead_letters.broker)
     expiry_text = f" after {show(retention, 's')}" if isinstance(retention, float | int) else ""
     return Finding(
         at=dead_letters,
@@ -247,7 +256,7 @@ def _unwatched_dead_letters_finding(topic: Topic, dead_letters: Topic) -> Findin
         rule="no-alert",
         traits=(Trait.PRACTICE,),
         cause="dead letters without an alert",
-        caused_by=alarm and Related(*alarm),
+        caused_by=broken_alarm and Related(*broken_alarm),
     )
 
 
@@ -283,9 +292,10 @@ def _may_have_no_consumer(topic: Topic) -> bool:
     That is plausible if the system may publish to it, and does declare consumers for other topics.
     """
     broker_edges = topic.broker.incoming if len(topic.broker.topics) == 1 else ()
-    may_have_publisher = any(edge.kind == "publish" for edge in topic.incoming)
-    may_have_publisher |= any(edge.kind == "depends_on" and isinstance(edge.source, Service) for edge in broker_edges)
-    return may_have_publisher and any(other.consumers for other in topic.system.topics.values())
+    has_publisher = any(edge.kind == "publish" for edge in topic.incoming)
+    # A service that depends on a broker with only this topic may publish to it.
+    has_broker_user = any(edge.kind == "depends_on" and isinstance(edge.source, Service) for edge in broker_edges)
+    return (has_publisher or has_broker_user) and any(other.consumers for other in topic.system.topics.values())
 
 
 def _short_dead_letter_retention_findings(topic: Topic, queues: list[Topic]) -> Iterator[Finding]:
@@ -359,18 +369,21 @@ def _consumer_findings(consume: Consume, analyses: Analyses) -> Iterator[Finding
         if deliveries_of(consume) == 1 and topic is not None and runs(topic, "sqs"):
             yield _single_delivery_finding(consume, topic, "max_deliveries")
         return
+
+    # From here on, the number of deliveries is unlimited (`inf`) or undeclared (None).
     dead_letter_settings = [consume.spec.dead_letter, None if topic is None else topic.spec.dead_letter]
     crashes = stated(consume.consumer.spec, "on_bad_input") == "crash"
     never_ends = crashes and deliveries_of(consume) == inf  # neither the consumer nor the broker puts it aside
     if (_has_dead_letters(consume) and not never_ends) or has_a_policy(consume):
-        return
+        return  # a dead-letter queue or a redrive policy sets the message aside
     if topic is not None and topic.spec.delivery == "at-most-once":
         raise NotApplicable
-    if NONE not in dead_letter_settings and deliveries_of(consume) is None:
+    is_undeclared = NONE not in dead_letter_settings and deliveries_of(consume) is None
+    if is_undeclared:
         if not crashes:
             raise Unknown("services.*.consumes.*.dead_letter")
         if usual_deliveries(consume, analyses.measures):
-            return
+            return  # the broker limits deliveries by default
     yield _poison_message_finding(consume, analyses, crashes=crashes)
 
 
@@ -402,18 +415,11 @@ def _poison_message_finding(consume: Consume, analyses: Analyses, *, crashes: bo
     survives = stated(consumer.spec, "on_bad_input") in ("reject", "last-known-good")
     crash_hits_users = has_callers and not is_isolated and not survives
     users_text = f". '{consumer.label}' also serves requests, so any crash affects users" if crash_hits_users else ""
-    is_important = analyses.promises.concern(consumer)
-    is_routine = topic is not None and not crashes and _is_low_stakes_draft(topic, analyses)
-    is_low_stakes = (_is_short_lived(topic) or is_routine) and not (crash_hits_users or is_important)
-    has_crash_risk = crashes or crash_hits_users
-    is_mild = is_low_stakes or (_only_relays(consume) and not has_crash_risk)
-    others_pass = not has_crash_risk and _lets_others_pass(consume)
-    if crash_hits_users and is_important and crashes:
-        severity = ERROR
-    elif is_mild or (others_pass and topic is not None and present(topic.spec.alert) not in (None, False)):
-        severity = INFO
-    else:
-        severity = WARNING
+    others_pass = not (crashes or crash_hits_users) and _lets_others_pass(consume)
+    severity = _poison_message_severity(
+        consume, analyses, crashes=crashes, crash_hits_users=crash_hits_users, others_pass=others_pass
+    )
+
     message = (
         f"If '{consumer.label}' can't process a message from '{consume.name}', that message keeps being "
         f"redelivered{users_text}"
@@ -424,6 +430,7 @@ def _poison_message_finding(consume: Consume, analyses: Analyses, *, crashes: bo
         else f"a poison message can stall '{consumer.label}'"
     )
     remedy = _LIMIT_DELIVERIES if _has_dead_letters(consume) else dead_letter_queues.for_consumer(consume)
+    # Two cases have another outcome than endless redelivery.
     if topic is not None and _broker_gives_up(consume, topic, analyses):
         message = (
             f"If '{consumer.label}' can't process a message from '{consume.name}', that message is "
@@ -446,6 +453,25 @@ def _poison_message_finding(consume: Consume, analyses: Analyses, *, crashes: bo
         traits=(Trait.PRACTICE,),
         caused_by=None if topic is None else Related(topic.broker, "redelivers the message", "topics"),
     )
+
+
+def _poison_message_severity(
+    consume: Consume, analyses: Analyses, *, crashes: bool, crash_hits_users: bool, others_pass: bool
+) -> Severity:
+    """Return the severity of a poison message. `others_pass` means that later messages are still processed."""
+    topic = consume.topic
+    is_important = analyses.promises.concern(consume.consumer)
+    if crash_hits_users:
+        return ERROR if is_important and crashes else WARNING
+
+    is_routine = topic is not None and not crashes and _is_low_stakes_draft(topic, analyses)
+    if (_is_short_lived(topic) or is_routine) and not is_important:
+        return INFO
+    if _only_relays(consume) and not crashes:
+        return INFO  # no content can make a relay fail
+    if others_pass and topic is not None and present(topic.spec.alert) not in (None, False):
+        return INFO  # nothing is blocked, and an alert shows the stuck message
+    return WARNING
 
 
 @check(
@@ -510,28 +536,27 @@ def poison_message_blocks(consume: Consume, analyses: Analyses) -> Iterator[Find
         raise NotApplicable
     lag = seconds_of_allowed_lag(consume)
     if deliveries_of(consume) == inf:
-        yield _blocked_forever_finding(consume, need(consume, Unknown("max_lag") if lag is None else Known(float(lag))))
+        max_lag = need(consume, Unknown("max_lag") if lag is None else Known(float(lag)))
+        yield _blocked_forever_finding(consume, max_lag)
         return
+
+    # The broker's defaults stand in for unset values.
     deliveries = int(deliveries_of(consume) or usual_deliveries(consume, analyses.measures) or 0)
     if not deliveries:
         raise NotApplicable
     lease = lease_of(consume) or usual(consume, "lease", analyses.measures)
     if lease is None and spec.retry_delay is not None:
-        lease = 0.0
+        lease = 0.0  # the consumer reports failures at once, so only the delays count
     if lease is None or lag is None:
         raise Unknown(*(f"consumes.*.{name}" for name, value in (("lease", lease), ("max_lag", lag)) if value is None))
     blocked = time_of_deliveries(consume, deliveries, lease)
     allowed = float(lag)
     if not exceeds(blocked, allowed):
         return
-    rate = analyses.load.of_topic(topic)
-    partitions = 1 if topic.spec.ordering == "total" else topic.spec.partitions
-    waiting = rate.value * blocked / partitions if isinstance(rate, Known) and partitions else None
-    waiting_text = (
-        "everything behind it" if waiting is None or waiting < 1 else f"{show(round(waiting))} later messages (at peak)"
-    )
+
+    waiting_text = _describe_blocked_messages(topic, blocked, analyses)
     delays = blocked - deliveries * lease
-    shorter = at_most(max(0.0, allowed - delays) / deliveries, "s")
+    shorter_lease = at_most(max(0.0, allowed - delays) / deliveries, "s")
     parts_of_time = []
     if lease:
         parts_of_time.append(f"{deliveries} deliveries x {show(lease, 's')}")
@@ -548,9 +573,19 @@ def poison_message_blocks(consume: Consume, analyses: Analyses) -> Iterator[Find
         exposure=blocked / allowed if allowed else None,
         evidence=(Evidence("time blocked", blocked, "s"), Evidence("largest lag", allowed, "s")),
         formula="time blocked = max_deliveries x lease" + (" + delays between deliveries" if delays else ""),
-        clears=(Clear("lease", shorter.value, shorter.text, WARNING),) if shorter.value else (),
+        clears=(Clear("lease", shorter_lease.value, shorter_lease.text, WARNING),) if shorter_lease.value else (),
         remedy=_shorter_block_remedy(consume, deliveries, lease, allowed),
     )
+
+
+def _describe_blocked_messages(topic: Topic, seconds: float, analyses: Analyses) -> str:
+    """Return a phrase for the messages that queue up in one partition while it is blocked for `seconds`."""
+    rate = analyses.load.of_topic(topic)
+    partitions = 1 if topic.spec.ordering == "total" else topic.spec.partitions
+    waiting = rate.value * seconds / partitions if isinstance(rate, Known) and partitions else None
+    if waiting is None or waiting < 1:
+        return "everything behind it"
+    return f"{show(round(waiting))} later messages (at peak)"
 
 
 def _shorter_block_remedy(consume: Consume, deliveries: int, lease: float, allowed: float) -> Remedy:

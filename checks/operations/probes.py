@@ -162,54 +162,64 @@ def probe_kills_the_healthy(service: Service, analyses: Analyses) -> Iterator[Fi
             startup: 90s
             health_check: {kind: liveness, startup_grace: 2m, interval: 10s, failures: 3}
     """
-    scheduled = is_scheduled(service, analyses.knowledge)
-    start = start_of(service, scheduled=scheduled)
-    startup = stated(service.spec, "startup")
-    if startup is not None and isinstance(start, Known) and exceeds(float(startup), start.value.allowed):
-        yield _restart_during_start_finding(service, float(startup), start.value)
-    yield from _timeout_findings(service, scheduled=scheduled)
-    if start is None:
-        return
+    on_kubernetes = is_scheduled(service, analyses.knowledge)
+    # This is how long the probes let an instance start, or None if none of them restarts it.
+    allowance = start_of(service, scheduled=on_kubernetes)
+    startup_time = stated(service.spec, "startup")
     if (
-        startup is None
-        and service.spec.slow_boot
-        and isinstance(start, Known)
-        and start.value.last_probe <= SHORT_START
+        startup_time is not None
+        and isinstance(allowance, Known)
+        and exceeds(float(startup_time), allowance.value.allowed)
     ):
-        yield _little_start_time_finding(service, start.value)
+        yield _restart_during_start_finding(service, float(startup_time), allowance.value)
+    yield from _timeout_findings(service, on_kubernetes=on_kubernetes)
+    if allowance is None:
         return
-    if startup is None:
+    if startup_time is None:
+        # Without a declared time, a framework that is known to boot slowly still shows the risk.
+        if service.spec.slow_boot and isinstance(allowance, Known) and allowance.value.last_probe <= SHORT_START:
+            yield _little_start_time_finding(service, allowance.value)
+            return
         raise Unknown("startup")
-    if isinstance(start, Unknown):
-        raise Unknown(*start.fields)
+    if isinstance(allowance, Unknown):
+        raise Unknown(*allowance.fields)
 
 
-def _timeout_findings(service: Service, *, scheduled: bool) -> Iterator[Finding]:
+def _timeout_findings(service: Service, *, on_kubernetes: bool) -> Iterator[Finding]:
     """Yield one finding for each probe whose timeout is too short, those for slow requests first."""
     copies = fewest(service)
-    count = copies.value if isinstance(copies, Known) else 1
-    other_probes = []
+    instances = copies.value if isinstance(copies, Known) else 1
+    unreported_probes = []
     for probe in probes_of(service, "liveness"):
-        slow = _slow_liveness_probe(service, probe, scheduled=scheduled)
-        if slow is not None and slow.restarts_a_month(count) >= MONTHLY_RESTARTS:
-            yield _slow_request_restart_finding(service, slow, count)
+        slow = _slow_liveness_probe(service, probe, on_kubernetes=on_kubernetes)
+        if slow is not None and slow.restarts_a_month(instances) >= MONTHLY_RESTARTS:
+            yield _slow_request_restart_finding(service, slow, instances)
         else:
-            other_probes.append(probe)
+            unreported_probes.append(probe)
+
     for slow in _slow_balancer_probes(service):
-        if slow.restarts_a_month(count) >= MONTHLY_REMOVALS:
-            yield _slow_request_restart_finding(service, slow, count)
-    for probe in other_probes:
-        starved = starved_probe(service, probe, scheduled=scheduled)
+        if slow.restarts_a_month(instances) >= MONTHLY_REMOVALS:
+            yield _slow_request_restart_finding(service, slow, instances)
+
+    # A probe can also time out while it waits for a free worker, or simply be too strict.
+    for probe in unreported_probes:
+        starved = starved_probe(service, probe, scheduled=on_kubernetes)
         if starved is not None and (dependency := _worker_blocking_dependency(service, starved)) is not None:
             yield _busy_restart_finding(service, field_of_probe(service, probe), starved, dependency)
-        elif (finding := _hasty_probe_finding(service, probe, scheduled=scheduled)) is not None:
+        elif (finding := _hasty_probe_finding(service, probe, on_kubernetes=on_kubernetes)) is not None:
             yield finding
 
 
-def _slow_liveness_probe(service: Service, probe: Any, *, scheduled: bool) -> Slow | None:
+def _slow_liveness_probe(service: Service, probe: Any, *, on_kubernetes: bool) -> Slow | None:
     """Return how the probe times out on slow requests, or None if it isn't known to."""
-    slow = slow_probe(service, probe, scheduled=scheduled) if is_as_slow_as_requests(service, probe) else None
-    return slow.value if isinstance(slow, Known) and not _probes_a_dependency(service, slow.value) else None
+    if not is_as_slow_as_requests(service, probe):
+        return None
+    slow = slow_probe(service, probe, scheduled=on_kubernetes)
+    if not isinstance(slow, Known):
+        return None
+    if _probes_a_dependency(service, slow.value):
+        return None  # OPS023 reports it
+    return slow.value
 
 
 def _probes_a_dependency(service: Service, slow: Slow) -> bool:
@@ -219,11 +229,12 @@ def _probes_a_dependency(service: Service, slow: Slow) -> bool:
 
 def _worker_blocking_dependency(service: Service, starved: StarvedProbe) -> Component | None:
     """Return a dependency that can block all workers for longer than the probe waits, or None. Caches come last."""
+    # The risk needs all three: few workers, a short probe timeout and a quick restart.
     if starved.workers > FEW_WORKERS or starved.timeout > SHORT_TIMEOUT or starved.restarts_after > SHORT_STALL:
         return None
-    calls = (call for call in service.calls if not _ends_within(call, starved.timeout))
+    slower_calls = (call for call in service.calls if not _ends_within(call, starved.timeout))
     return min(
-        (target for call in calls for target in call.targets),
+        (target for call in slower_calls for target in call.targets),
         key=lambda target: isinstance(target, Cache),
         default=None,
     )
@@ -268,15 +279,20 @@ def _busy_restart_finding(service: Service, probe_field: str, starved: StarvedPr
     )
 
 
-def _hasty_probe_finding(service: Service, probe: Any, *, scheduled: bool) -> Finding | None:
+def _hasty_probe_finding(service: Service, probe: Any, *, on_kubernetes: bool) -> Finding | None:
     """Return a finding if a liveness probe waits 1 second or less, and loads the application or allows no failure."""
-    timeout = TIMEOUT if probe.timeout is None and scheduled else probe.timeout
-    if timeout is None or timeout > HASTY_TIMEOUT or not (probe.boots or probe.failures == 1):
+    timeout = probe.timeout
+    if timeout is None and on_kubernetes:
+        timeout = TIMEOUT  # the Kubernetes default
+    if timeout is None or timeout > HASTY_TIMEOUT:
+        return None
+    loads_application = probe.boots
+    if not loads_application and probe.failures != 1:
         return None
     wait_text = f"times out after {show(timeout, 's')}"
     reason = (
         f"loads the application on every run and {wait_text}. Loading takes longer on a busy node, so the probe"
-        if probe.boots
+        if loads_application
         else f"{wait_text} and tolerates no failures, so one slow response"
     )
     field = field_of_probe(service, probe)

@@ -141,36 +141,47 @@ def rto_not_achievable(store: Component, analyses: Analyses) -> Iterator[Finding
         datastores:
           orders: {nodes: 2, rto: {zone: 60s}, failover: {automatic: true, scope: zone, time: 50s}}
     """
+    # A recovery is a failover or a restore. A repair is the wait for a failed leader that nothing replaces.
     all_recoveries = list(recoveries(store, analyses.geography))
-    restored = {
+    covered_failures = {
         recovery.kind
         for recovery in all_recoveries
         if "backup.restore_time" not in recovery.missing and not _is_reported_elsewhere(recovery)
     }
-    repairs = list(_repairs_without_failover(store, restored, analyses))
+    repairs = list(_repairs_without_failover(store, covered_failures, analyses))
     if not all_recoveries and not repairs:
         raise NotApplicable
-    no_failover = next((repair for repair in repairs if exceeds(repair.seconds, repair.rto)), None)
-    if no_failover:
-        yield _no_failover_finding(store, no_failover)
-    late: dict[tuple[str, bool], Recovery] = {}
+    slow_repair = next((repair for repair in repairs if exceeds(repair.seconds, repair.rto)), None)
+    if slow_repair:
+        yield _no_failover_finding(store, slow_repair)
+
+    late = []
     # A default never proves that the RTO is met.
     missing = [_field_that_proves(repair) for repair in repairs if not repair.is_stated]
     for recovery in all_recoveries:
         if _is_reported_elsewhere(recovery):
             continue
         if exceeds(recovery.total, recovery.promised):
-            method = (recovery.by, recovery.by == "failover" and fails_over_within_region(store, recovery.kind))
-            worst = late.get(method)
-            # For each method, keep the highest ratio of recovery time to RTO. Cross-multiplying allows an RTO of 0.
-            if worst is None or recovery.total * worst.promised > worst.total * recovery.promised:
-                late[method] = recovery
+            late.append(recovery)
         else:
             missing += recovery.missing
-    for recovery in late.values():
+    for recovery in _worst_per_method(store, late):
         yield _late_recovery_finding(store, recovery)
-    if missing and not late and not no_failover:
+    if missing and not late and not slow_repair:
         raise Unknown(*missing)
+
+
+def _worst_per_method(store: Component, late: list[Recovery]) -> list[Recovery]:
+    """Return the recovery that overruns its RTO the most for each method: restore, local and cross-region failover."""
+    worst_by_method: dict[tuple[str, bool], Recovery] = {}
+    for recovery in late:
+        is_local_failover = recovery.by == "failover" and fails_over_within_region(store, recovery.kind)
+        method = (recovery.by, is_local_failover)
+        worst = worst_by_method.get(method)
+        # Compare the ratios of recovery time to RTO. Cross-multiplying allows an RTO of 0.
+        if worst is None or recovery.total * worst.promised > worst.total * recovery.promised:
+            worst_by_method[method] = recovery
+    return list(worst_by_method.values())
 
 
 def _repairs_without_failover(store: Component, restored: set[str], analyses: Analyses) -> Iterator[Repair]:
@@ -178,15 +189,17 @@ def _repairs_without_failover(store: Component, restored: set[str], analyses: An
 
     Kinds in `restored` are skipped, because a restore from backup covers them.
     """
-    size = redundancy(store)
+    replicas = redundancy(store)
     failures = analyses.single_failures.failures
-    has_leader = (size.value.leader or size.value.copies == 1) if isinstance(size, Known) else lacks_failover(store)
-    if stated(store.spec, "failover") != NONE or not has_leader:
+    needs_one_node = (
+        (replicas.value.leader or replicas.value.copies == 1) if isinstance(replicas, Known) else lacks_failover(store)
+    )
+    if stated(store.spec, "failover") != NONE or not needs_one_node:
         return
-    for kind, route, rto in promised_times(store):
+    for kind, rto_field, rto in promised_times(store):
         # A single `rto` for all failures is checked against a zone outage.
-        lost = "zone" if route == "rto" else kind
-        failure = failures.of_instance(store) if lost == "instance" else failures.of_domain(Domain(lost, ""))
+        lost = "zone" if rto_field == "rto" else kind
+        failure = failures.of_instance(store) if lost == "instance" else failures.of_domain(Domain(lost, name=""))
         if failure is None or lost in restored:
             continue
         if lost in ("instance", "host"):
@@ -225,11 +238,13 @@ def _no_failover_finding(store: Component, repair: Repair) -> Finding:
 
 def _is_reported_elsewhere(recovery: Recovery) -> bool:
     """Return whether a restore after corruption (OPS013) or the DNS TTL (OPS051) exceeds the RTO by itself."""
-    has_own_check = {"DNS": True, "restore": recovery.kind == "corruption" or recovery.route == "rto"}
-    return any(
-        has_own_check.get(step.name, False) and step.seconds is not None and exceeds(step.seconds, recovery.promised)
-        for step in recovery.steps
-    )
+    covers_corruption = recovery.kind == "corruption" or recovery.route == "rto"  # a plain `rto` covers every failure
+    rto = recovery.promised
+    for step in recovery.steps:
+        has_own_check = step.name == "DNS" or (step.name == "restore" and covers_corruption)
+        if has_own_check and step.seconds is not None and exceeds(step.seconds, rto):
+            return True
+    return False
 
 
 def _advise_shorter_step(step: str, field: str, time_left: float, *, is_manual: bool) -> Remedy:
@@ -248,25 +263,30 @@ def _advise_shorter_step(step: str, field: str, time_left: float, *, is_manual: 
 
 
 def _late_recovery_finding(store: Component, recovery: Recovery) -> Finding:
+    """Return the finding for a recovery whose steps add up to more than the RTO. The fix targets the longest step."""
     steps = [step for step in recovery.steps if step.seconds]
     longest = max(steps, key=lambda step: step.seconds or 0.0)
     is_late_only_by_dns = not exceeds(recovery.without("DNS"), recovery.promised)
     severity = WARNING if is_late_only_by_dns or stated(store.spec, "tier") == "best-effort" else ERROR
+
     total = show(recovery.total, "s")
     rto = show(recovery.promised, "s")
     steps_text = " + ".join(f"{STEP_NAMES[step.name]} {show(step.seconds or 0.0, 's')}" for step in steps)
     is_cross_region = recovery.by == "failover" and not fails_over_within_region(store, recovery.kind)
-    manual = is_cross_region and stated(store.spec, "failover.automatic") is False
+    is_manual = is_cross_region and stated(store.spec, "failover.automatic") is False
     prefix = "at least " if "failover.time" in recovery.missing else ""
     loss_text = LOSS_PHRASES.get(recovery.kind, f"losing a {recovery.kind}")
+
+    # A step such as DNS is set outside the store, so the finding then points at the store's RTO.
+    rto_field = recovery.route
     is_store_field = not longest.field.startswith(_SHARED_STEPS)
     time_left = recovery.promised - recovery.without(longest.name)
-    shorter = at_most(time_left, "s") if time_left > 0 else None
-    method = " by manual failover" if manual else ""
+    fitting_time = at_most(time_left, "s") if time_left > 0 else None
+    method = " by manual failover" if is_manual else ""
     breakdown = f" ({steps_text})" if len(steps) > 1 else ""
     return Finding(
         at=store,
-        field=longest.field if is_store_field else recovery.route,
+        field=longest.field if is_store_field else rto_field,
         severity=severity,
         message=(
             f"After {loss_text}, '{store.label}' takes {prefix}{total} to recover{method}{breakdown}, "
@@ -280,14 +300,15 @@ def _late_recovery_finding(store: Component, recovery: Recovery) -> Finding:
             Evidence("RTO", recovery.promised, "s"),
         ),
         formula=f"{' + '.join(STEP_NAMES[step.name] for step in steps)} <= RTO",
-        clears=(Clear(longest.field, shorter.value, shorter.text, severity),) if is_store_field and shorter else (),
+        clears=(Clear(longest.field, fitting_time.value, fitting_time.text, severity),)
+        if is_store_field and fitting_time
+        else (),
         remedy=either(
-            _advise_shorter_step(longest.name, longest.field, time_left, is_manual=manual),
-            f"Accept the longer outage: set `{recovery.route}` to "
-            + edit(recovery.route, round_up(recovery.total, "s").text),
+            _advise_shorter_step(longest.name, longest.field, time_left, is_manual=is_manual),
+            f"Accept the longer outage: set `{rto_field}` to " + edit(rto_field, round_up(recovery.total, "s").text),
         ),
         key=recovery.by,
-        concerns=(store,) if manual or is_proven(store) else (store.system,),
+        concerns=(store,) if is_manual or is_proven(store) else (store.system,),
     )
 
 
@@ -336,16 +357,16 @@ def dns_ttl_longer_than_rto(system: System, analyses: Analyses) -> Iterator[Find
     """
     dns: Any = stated(system.manifest.operations, "dns")
     rtos = [
-        (rto, route, kind, store)
+        (rto, rto_field, kind, store)
         for store in system.components.values()
         if _is_store_with_rto(store)
-        for kind, route, rto in promised_elsewhere(store, analyses.geography)
+        for kind, rto_field, rto in promised_elsewhere(store, analyses.geography)
     ]
     if dns in (None, NONE) or not rtos:
         raise NotApplicable
     if dns.ttl is None:
         raise Unknown("operations.dns.ttl")
-    rto, route, kind, store = min(rtos, key=lambda entry: entry[0])
+    rto, rto_field, kind, store = min(rtos, key=lambda entry: entry[0])
     ttl = float(dns.ttl)
     if not exceeds(ttl, rto) or keeps_its_address(system, analyses.geography):
         return
@@ -366,5 +387,5 @@ def dns_ttl_longer_than_rto(system: System, analyses: Analyses) -> Iterator[Find
         formula="DNS TTL <= RTO",
         clears=(Clear("ttl", shorter.value, shorter.text, severity),) if rto else (),
         remedy="Set `ttl` to " + edit("ttl", at_most(min(rto / 2, 60), "s").text) + ".",
-        related=(Related(store, f"has an RTO of {show(rto, 's')}", route),),
+        related=(Related(store, f"has an RTO of {show(rto, 's')}", rto_field),),
     )

@@ -183,46 +183,64 @@ def backup_in_the_same_failure_domain(store: Datastore | Cache | Broker, analyse
     domains = stated(store.spec, "backup.domains")
     if location is None and domains is None:
         raise Unknown("backup.location")
+
     hosts = [edge.targets[0] for edge in store.outgoing if edge.kind == "runs_on" and len(edge.targets) == 1]
-    shares = (analyses.single_failures.losses.shares(component) for component in (store, *hosts))
-    store_domains = [domain for by_domain in shares for domain, share in by_domain.items() if share.whole]
+    store_domains = _domains_holding_all_of([store, *hosts], analyses)
     if stated(store.spec, "zones") is None and all(domain.kind != "zone" for domain in store_domains):
         if store.spec.nodes == 1 and not does(store, "shares-its-storage"):
             store_domains.append(Domain("zone", ""))  # a single node is in one zone, even if that zone isn't named
-        if (
-            not store_domains
-            and location == "same-zone"
-            and domains is None
-            and not _has_rpo_or_rto_for(store, "region")
-        ):
+        only_zone_is_known = location == "same-zone" and domains is None
+        if not store_domains and only_zone_is_known and not _has_rpo_or_rto_for(store, "region"):
             raise Unknown("zones")
     if not analyses.geography.regions(store):
         store_domains.append(Domain("region", ""))
+
     shared = [place for place in store_domains if _holds_backup(place, location, domains)]
     from archlint.analysis.operations.recovery_times import has_copy_far_away
 
+    # With a replica in another region, the data survives the loss of a site.
     if has_copy_far_away(store, analyses.geography):
         shared = [place for place in shared if place.kind in ("account", "provider")]
+    yield from _shared_backup_findings(store, shared)
+
+
+def _shared_backup_findings(store: Datastore | Cache | Broker, shared: list[Domain]) -> Iterator[Finding]:
+    """Yield at most two findings for the domains that hold both the data and its backup: a site and an account."""
     # Sharing a wide domain, such as a region, is only certainly wrong if an RPO or RTO covers its loss.
     certain = [place for place in shared if place.kind not in WIDE or _has_rpo_or_rto_for(store, place.kind)]
+    # A shared account is always reported, because one stolen login can delete both.
+    accounts = [place for place in shared if place.kind == "account"]
     # Moving a backup to another site leaves it in the same account, and vice versa.
-    first_by_fix: dict[bool, Domain] = {}
-    for place in (*certain, *(place for place in shared if place.kind == "account")):
-        first_by_fix.setdefault(place.kind == "account", place)
+    first_by_fix: dict[str, Domain] = {}
+    for place in (*certain, *accounts):
+        first_by_fix.setdefault("account" if place.kind == "account" else "site", place)
     for place in first_by_fix.values():
         yield _shared_backup_finding(store, place, is_certain=place in certain)
 
 
+def _domains_holding_all_of(components: list[Component], analyses: Analyses) -> list[Domain]:
+    """Return the failure domains that contain every instance of at least one of the components."""
+    domains: list[Domain] = []
+    for component in components:
+        share_by_domain = analyses.single_failures.losses.shares(component)
+        domains += [domain for domain, share in share_by_domain.items() if share.whole]
+    return domains
+
+
 def _shared_backup_finding(store: Datastore | Cache | Broker, place: Domain, *, is_certain: bool) -> Finding:
+    """Return the finding for a store whose backup is in the same failure domain, `place`, which may be unnamed."""
     location = stated(store.spec, "backup.location")
     domains = stated(store.spec, "backup.domains")
     label = place.label if place.name else f"the {place.kind} of {store.label}"
     where = place.quoted_label if place.name else f"the {place.kind} of '{store.label}'"
     kind = place.kind.replace("_", " ")
+
+    is_set_by_location = location in SHARED_DOMAIN_KINDS
     elsewhere = f"other-{place.kind if place.kind in WIDE else 'region'}"
-    setting = quoted_edit(f"backup.location: {elsewhere}") if location in SHARED_DOMAIN_KINDS else "`backup.domains`"
-    if location in SHARED_DOMAIN_KINDS and domains is not None:
+    setting = quoted_edit(f"backup.location: {elsewhere}") if is_set_by_location else "`backup.domains`"
+    if is_set_by_location and domains is not None:
         setting += ", without `backup.domains`" + implied_edit("backup.domains", "")
+
     common = where if place.name else f"the same {kind}"
     message = f"'{store.label}' and its backup share {common}, so losing that {kind} destroys the data permanently"
     summary = f"'{store.label}' and its backup share one {kind}"
@@ -233,7 +251,7 @@ def _shared_backup_finding(store: Datastore | Cache | Broker, place: Domain, *, 
         summary = f"'{store.label}' shares a zone with its backup"
     return Finding(
         at=store,
-        field="backup.location" if location in SHARED_DOMAIN_KINDS else "backup.domains",
+        field="backup.location" if is_set_by_location else "backup.domains",
         severity=WARNING if store.spec.tier == "best-effort" or not is_certain else ERROR,
         message=message,
         summary=summary,
@@ -245,6 +263,7 @@ def _shared_backup_finding(store: Datastore | Cache | Broker, place: Domain, *, 
 
 def _holds_backup(place: Domain, location: str | None, domains: Any) -> bool:
     """Return whether the backup is wholly inside the failure domain, by `backup.location` or `backup.domains`."""
+    # `same-zone` shares both the zone and its region, and `same-region` only the region.
     if location in SHARED_DOMAIN_KINDS and place.kind in (SHARED_DOMAIN_KINDS[location], "region"):
         return True
     declared = domains.get(place.kind) if isinstance(domains, dict) else None
@@ -321,6 +340,8 @@ def restore_slower_than_rto(store: Datastore | Cache | Broker, analyses: Analyse
     if not exceeds(time, rto):
         return
     is_stated = time == stated(store.spec, "backup.restore_time")
+
+    # One RTO for all failures may not be meant for corruption, especially if a failover meets it.
     has_spare = stated(store.spec, "nodes") != 1 or failover_targets(store)
     failover_time = stated(store.spec, "failover.time") if has_spare and works(stated(store.spec, "failover")) else None
     failover_meets_rto = isinstance(failover_time, float) and not exceeds(failover_time, rto)
@@ -330,6 +351,14 @@ def restore_slower_than_rto(store: Datastore | Cache | Broker, analyses: Analyse
         severity = INFO
     else:
         severity = WARNING
+
+    clears = [Clear("backup.restore_time", rto, show(rto, "s"), severity)] if is_stated else []
+    accept_outage: Remedy = ""
+    # A longer `rto` for all losses would also admit a slow failover, which LAW120 then reports.
+    if not is_general_rto:
+        clears.append(Clear("rto.corruption", time, show(time, "s"), severity))
+        longer_rto = edit("rto.corruption", round_up(time, "s").text)
+        accept_outage = "Accept the longer outage: set `rto.corruption` to " + longer_rto
     yield Finding(
         at=store,
         field="backup.restore_time",
@@ -342,18 +371,8 @@ def restore_slower_than_rto(store: Datastore | Cache | Broker, analyses: Analyse
         exposure=time / rto if rto else None,
         evidence=(Evidence("restore", time, "s"), Evidence("RTO", rto, "s"), *_size_evidence(store)),
         formula="restore <= RTO",
-        clears=(
-            *([Clear("backup.restore_time", rto, show(rto, "s"), severity)] if is_stated else []),
-            # A longer `rto` for all losses would also admit a slow failover, which LAW120 then reports.
-            *([] if is_general_rto else [Clear("rto.corruption", time, show(time, "s"), severity)]),
-        ),
-        remedy=either(
-            _advise_faster_restore(store, rto),
-            ""
-            if is_general_rto
-            else "Accept the longer outage: set `rto.corruption` to "
-            + edit("rto.corruption", round_up(time, "s").text),
-        ),
+        clears=tuple(clears),
+        remedy=either(_advise_faster_restore(store, rto), accept_outage),
     )
 
 
@@ -364,6 +383,7 @@ def _advise_faster_restore(store: Datastore | Cache | Broker, rto: float) -> Rem
     tested = stated(verification_of(store, "restore_test"), "duration")
     if tested is None or tested != restore_time(store):
         return advice_with_edit
+    # The restore time comes from the test's recorded duration, so that has to change too.
     duration = implied_edit("verification.restore_test.duration", target, from_top=True)
     return advice_with_edit + ". Update `duration` in `restore_test` to match" + duration
 

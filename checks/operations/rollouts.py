@@ -212,14 +212,18 @@ def _unstaged_change_findings(system: System, changes: dict[str, Any], analyses:
         raise NotApplicable
     missing: list[str] = []
     for name, spec in classes.items():
-        outcomes = [(hit, reaches_all_at_once(system, name, hit.taker)) for hit in _flows_hit(system, spec, flows)]
-        hits = [hit for hit, is_at_once in outcomes if isinstance(is_at_once, Known) and is_at_once.value]
+        hits = []
+        undecided_fields: list[str] = []
+        for hit in _flows_hit(system, spec, flows):
+            is_at_once = reaches_all_at_once(system, name, hit.taker)
+            if isinstance(is_at_once, Known) and is_at_once.value:
+                hits.append(hit)
+            elif isinstance(is_at_once, Unknown):
+                undecided_fields += is_at_once.fields
         if hits:
             yield _unstaged_change_finding(system, name, spec, hits, analyses, is_important=bool(important))
         else:
-            missing += [
-                field for _, is_at_once in outcomes if isinstance(is_at_once, Unknown) for field in is_at_once.fields
-            ]
+            missing += undecided_fields
     if missing:
         raise Unknown(*dict.fromkeys(missing))
 
@@ -230,23 +234,28 @@ def _flows_hit(system: System, spec: ChangeSpec, flows: list[Flow]) -> Iterator[
     # flows there are.
     graph = shared_graph()
     targets = behind_entries(spec, system, flows)
-    at_entries = {flow.entry for flow in flows}.issubset(targets)
+    changes_every_entry = {flow.entry for flow in flows}.issubset(targets)
     nearest_target = (
-        {target: target for target in targets} if at_entries else graph.dependants(targets, with_alternatives=True)
+        {target: target for target in targets}
+        if changes_every_entry
+        else graph.dependants(targets, with_alternatives=True)
     )
-    replicated_flows = flows_failing_with(
-        tuple(flows), tuple(target for target in targets if not _has_single_instance(target))
-    )
-    exposed_flows = flows_failing_with(
-        tuple(flows), tuple(target for target in targets if not _is_contained(spec, target))
-    )
+
+    # Staging needs several instances, and helps only where a bad change isn't contained anyway.
+    replicated = tuple(target for target in targets if not _has_single_instance(target))
+    replicated_flows = flows_failing_with(tuple(flows), replicated)
+    exposed = tuple(target for target in targets if not _is_contained(spec, target))
+    exposed_flows = flows_failing_with(tuple(flows), exposed)
+
     for flow in flows:
-        near_entry = around_entry(spec, flow)
-        can_be_staged = not all(map(_has_single_instance, near_entry)) or flow in replicated_flows
+        # These receive the change and can take down the flow, although its entry doesn't depend on them.
+        other_targets = around_entry(spec, flow)
+        can_be_staged = not all(map(_has_single_instance, other_targets)) or flow in replicated_flows
         if not can_be_staged:
             continue
-        if flow in exposed_flows or not all(_is_contained(spec, target) for target in near_entry):
-            yield _AffectedFlow(flow, nearest_target.get(given(flow.entry)) or near_entry[0])
+        is_exposed = flow in exposed_flows or not all(_is_contained(spec, target) for target in other_targets)
+        if is_exposed:
+            yield _AffectedFlow(flow, nearest_target.get(given(flow.entry)) or other_targets[0])
 
 
 def _has_single_instance(component: Component) -> bool:
@@ -268,18 +277,21 @@ def _is_contained(spec: ChangeSpec, taker: Component) -> bool:
 def _unstaged_change_finding(
     system: System, name: str, spec: ChangeSpec, hits: list[_AffectedFlow], analyses: Analyses, *, is_important: bool
 ) -> Finding:
+    """Return the finding for a kind of change that reaches all users of the flows in `hits` at once."""
     flows = [hit.flow for hit in hits]
     crashing = [component.label for component in crashed_by(spec, system, flows)]
     budgets = [budget for flow in flows if (budget := Budget.of_flow(flow))]
     allowed = min((budget.in_window for budget in budgets if budget.in_window is not None), default=None)
     restore = time_to_restore(system, spec)
     is_over_budget = allowed is not None and restore is not None and exceeds(restore, allowed)
+
     if not is_important:
         severity = INFO
     elif crashing or (is_over_budget and spec.restore is not None):
         severity = ERROR
     else:
         severity = WARNING
+
     flow_names = name_flows([flow.name for flow in flows], most=MAX_NAMED)
     harm = f"crashes {listed_names(crashing, most=MAX_NAMED)} and takes down" if crashing else "can take down"
     duration_text = "" if restore is None else f" for {show(restore, 's')}"
@@ -308,7 +320,8 @@ def _unstaged_change_finding(
 
 def _reach_phrase(spec: ChangeSpec) -> str:
     """Return the phrase for how a change reaches all users, such as "at once"."""
-    if _has_steps(spec) or (spec.bake in (NONE, 0) and spec.scope not in (None, "global")):
+    goes_part_by_part_without_pause = spec.bake in (NONE, 0) and spec.scope not in (None, "global")
+    if _has_steps(spec) or goes_part_by_part_without_pause:
         return "before an alert can fire"
     return "in the same update window" if spec.same_window_everywhere else "at once"
 

@@ -82,6 +82,7 @@ def unbounded_neighbour(store: Component, analyses: Analyses) -> Iterator[Findin
         datastores:
           orders: {disk: {size: 100GB, alert_at: 80%, shared_with: [web]}}
     """
+    # Either side can declare the shared disk, so first check whether this component can fill another's.
     if findings := list(_crowded_store_findings(store, analyses)):
         yield from findings
         return
@@ -93,12 +94,12 @@ def unbounded_neighbour(store: Component, analyses: Analyses) -> Iterator[Findin
         raise Unknown(*neighbours.fields)
     if not neighbours or (isinstance(alert, Known) and alert.value):
         return
-    growing = [candidate for candidate in neighbours if candidate.forever]
-    if isinstance(alert, Unknown) and not growing:
+    with_unlimited_retention = [candidate for candidate in neighbours if candidate.forever]
+    if isinstance(alert, Unknown) and not with_unlimited_retention:
         raise Unknown(*alert.fields)
     # Any other neighbour is only reported if the alert is known to be missing.
     others = [neighbour for neighbour in neighbours if not neighbour.forever and isinstance(alert, Known)]
-    for neighbour in (*growing, *others):
+    for neighbour in (*with_unlimited_retention, *others):
         yield _shared_disk_finding(store, neighbour, may_have_alert=isinstance(alert, Unknown))
 
 
@@ -106,17 +107,24 @@ def _crowded_store_findings(component: Component, analyses: Analyses) -> Iterato
     """Yield a finding for each datastore in the component's `disk.shared_with` whose disk it can fill."""
     for store, neighbour in crowded_by(component, analyses.measures):
         alerts = [outcome.value for outcome in map(alert_of, (component, store)) if isinstance(outcome, Known)]
-        # If it's unknown whether there is an alert, only report a neighbour with unlimited retention.
-        if not any(alerts) and (alerts or neighbour.forever):
-            finding = _shared_disk_finding(store, neighbour, may_have_alert=not alerts)
+        if any(alerts):
+            continue
+        is_known_to_lack_alert = bool(alerts)
+        has_unlimited_retention = bool(neighbour.forever)
+        if is_known_to_lack_alert or has_unlimited_retention:
+            finding = _shared_disk_finding(store, neighbour, may_have_alert=not is_known_to_lack_alert)
             yield replace(finding, at=component, concerns=(component, *finding.concerns))
 
 
 def _shared_disk_finding(store: Component, neighbour: Neighbour, *, may_have_alert: bool) -> Finding:
     """Return the finding for a store whose disk a neighbour can fill."""
-    topics = neighbour.forever
+    unlimited_topics = neighbour.forever
     name = neighbour.component.label
-    reason = f"retains '{topics[0].name}' messages forever" if topics else "declares no limit on its disk usage"
+    reason = (
+        f"retains '{unlimited_topics[0].name}' messages forever"
+        if unlimited_topics
+        else "declares no limit on its disk usage"
+    )
     alert_text = "" if may_have_alert else ", with no alert beforehand"
     size = stated(store.spec, "disk.size")
     return Finding(
@@ -130,7 +138,7 @@ def _shared_disk_finding(store: Component, neighbour: Neighbour, *, may_have_ale
         evidence=() if size is None else (Evidence("disk", float(size), "B"),),
         also_assumes=assume_data_matters(store),
         remedy=f"Set up a separate volume or quota for '{name}', and remove it from `disk.shared_with`.",
-        related=tuple(Related(topic, "has unlimited retention", "retention") for topic in topics[:3])
+        related=tuple(Related(topic, "has unlimited retention", "retention") for topic in unlimited_topics[:3])
         or (Related(neighbour.component, "writes to the same disk"),),
-        concerns=(store, *topics),
+        concerns=(store, *unlimited_topics),
     )

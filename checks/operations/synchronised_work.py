@@ -96,11 +96,11 @@ def synchronised_work(call: Call, analyses: Analyses) -> Iterator[Finding]:
     limit = try_limit(call)
     deadline = limit.value if isinstance(limit, Known) and limit.value < math.inf else DEFAULT_DEADLINE
     reached = list(reached_by({call: herd.value}, analyses.load))
+    # `target.now` is the capacity before autoscaling reacts.
     overloaded = [target for target in reached if target.now and exceeds(_longest_wait(herd.value, target), deadline)]
     if overloaded:
-        yield _herd_overload_finding(
-            call, herd.value, max(overloaded, key=lambda target: target.rate / target.now), deadline
-        )
+        worst = max(overloaded, key=lambda target: target.rate / target.now)
+        yield _herd_overload_finding(call, herd.value, worst, deadline)
     elif not reached:
         raise Unknown("services.*.capacity.per_replica")
 
@@ -139,27 +139,35 @@ def _make_herd(call: Call, members: float, jitter: object) -> Herd:
     # Before it has an answer, an instance sends only its parallel calls.
     at_once = min(float(call.spec.per_request), float(call.spec.parallel))
     spread = float(jitter) if isinstance(jitter, float | int) else 0.0
-    return Herd(call, float(members), at_once * float(call.spec.share), max(TOGETHER, spread))
+    requests_per_member = at_once * float(call.spec.share)
+    shortest_spread = TOGETHER
+    return Herd(call, float(members), requests_per_member, max(shortest_spread, spread))
 
 
 def _longest_wait(herd: Herd, reached: Reached) -> float:
     """Return the seconds that the last request of a herd waits, because requests arrive faster than they are served."""
-    return herd.spread * max(0.0, reached.rate / reached.now - 1)
+    capacity = reached.now
+    backlog_seconds_per_second = max(0.0, reached.rate / capacity - 1)
+    return herd.spread * backlog_seconds_per_second
 
 
 def _herd_overload_finding(call: Call, herd: Herd, worst: Reached, deadline: float) -> Finding:
     """Return the finding for a thundering herd. `worst` is its most overloaded target, and `deadline` is in seconds."""
-    exceeds_maximum = exceeds(worst.rate, worst.most)
+    current_capacity = worst.now
+    autoscaled_capacity = worst.most
+    exceeds_maximum = exceeds(worst.rate, autoscaled_capacity)
     target = worst.component
-    served = worst.most if exceeds_maximum else worst.now
-    # The herd then takes half of the capacity, and leaves the rest to the other load.
-    advised_jitter = round_up(min(2 * herd.members * herd.requests / worst.now, _period(call) or math.inf), "s")
+    served = autoscaled_capacity if exceeds_maximum else current_capacity
+
+    # Spread over this time, the herd takes half of the capacity and leaves the rest to the other load.
+    safe_spread = 2 * herd.members * herd.requests / current_capacity
+    advised_jitter = round_up(min(safe_spread, _period(call) or math.inf), "s")
     element = call.caller if isinstance(call.caller, Job) else call
-    is_transient = served and thins_out(call, herd.members * herd.requests / served)
+    retries_spread_out = served and thins_out(call, herd.members * herd.requests / served)
     return Finding(
         at=element,
         field="jitter",
-        severity=ERROR if exceeds_maximum and not is_transient else WARNING,
+        severity=ERROR if exceeds_maximum and not retries_spread_out else WARNING,
         message=(
             f"{show(herd.members)} instances of '{call.caller.label}' start within {show(herd.spread, 's')}, so "
             f"the request rate to '{target.label}' reaches {show(worst.rate, '/s')}. It can only serve "
@@ -167,12 +175,12 @@ def _herd_overload_finding(call: Call, herd: Herd, worst: Reached, deadline: flo
             f"than their {show(deadline, 's')} timeout"
         ),
         summary=f"thundering herd of {show(worst.rate, '/s')} on '{target.label}'",
-        exposure=worst.rate / worst.now,
+        exposure=worst.rate / current_capacity,
         evidence=(
             Evidence("instances", herd.members),
             Evidence("time over which they spread", herd.spread, "s"),
             Evidence(f"load of {target.label} with them", worst.rate, "/s"),
-            Evidence("capacity", worst.now, "/s"),
+            Evidence("capacity", current_capacity, "/s"),
         ),
         formula="load = instances x calls at once / spread + mean load",
         remedy=(

@@ -87,6 +87,7 @@ def two_phase_commit(transaction: Transaction, analyses: Analyses) -> Iterator[F
     step_components = [components[str(step.on)] for step in transaction.steps if step.on in components]
     participants = list(dict.fromkeys(step_components))
     stores = dict.fromkeys(map(_committing_store, participants))
+    # If only one internal store commits, it needs no prepare phase.
     several = len(stores) > 1
     cannot_prepare = [
         store for store in stores if isinstance(store, External) or (several and _cannot_prepare(store, analyses))
@@ -128,15 +129,7 @@ def _cross_region_findings(
     geography = analyses.geography
     if not geography.spans_regions(transaction.system):
         raise NotApplicable
-    located = []
-    for participant in participants:
-        store = _committing_store(participant)
-        located.append(store if geography.regions(store) else participant)
-    regions = []
-    for participant in dict.fromkeys(located):
-        leader_region = geography.region(stated(participant.spec, "primary"))
-        homes = [leader_region] if leader_region else geography.regions(participant)
-        regions += [(region, participant) for region in homes]
+    regions = _commit_regions(participants, analyses)
     trips = []
     for first_region, participant in regions:
         for second_region, other in regions:
@@ -166,22 +159,32 @@ def _cross_region_findings(
     )
 
 
+def _commit_regions(participants: list[Component], analyses: Analyses) -> list[tuple[str, Component]]:
+    """Return (region, component) for each place where a participant commits.
+
+    The component is the participant's store if that has known regions. With a `primary`, only its region counts.
+    """
+    geography = analyses.geography
+    located = []
+    for participant in participants:
+        store = _committing_store(participant)
+        located.append(store if geography.regions(store) else participant)
+    regions = []
+    for participant in dict.fromkeys(located):
+        leader_region = geography.region(stated(participant.spec, "primary"))
+        homes = [leader_region] if leader_region else geography.regions(participant)
+        regions += [(region, participant) for region in homes]
+    return regions
+
+
 def _cross_region_findings_without_rtt(
     transaction: Transaction, regions: list[tuple[str, Component]]
 ) -> Iterator[Finding]:
     """Yield a finding if two participants share no region, and no round-trip time is known."""
     homes = {participant: {region for region, other in regions if other is participant} for _, participant in regions}
-    pair = next(
-        (
-            (participant, other)
-            for participant in homes
-            for other in homes
-            if homes[participant].isdisjoint(homes[other])
-        ),
-        None,
-    )
-    if pair is not None:
-        participant, other = pair
+    separated = [(first, second) for first in homes for second in homes if homes[first].isdisjoint(homes[second])]
+    if separated:
+        participant, other = separated[0]
         yield Finding(
             at=transaction,
             field="protocol",

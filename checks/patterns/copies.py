@@ -76,16 +76,14 @@ def leader_without_fencing(store: Datastore | Cache, analyses: Analyses) -> Iter
         return
     has_inner_failover = stated(store.spec, "failover.within_region") is not None
     if given(store.spec.failover).automatic is False and not has_inner_failover:
-        return
+        return  # only automatic failovers are checked
     if (isinstance(store, Cache) and not _keeps_originals(store)) or _stops_when_alone(store):
-        return
-    if (
-        not given(store.spec.failover).automatic
-        and given(store.spec.failover).controller is None
-        and not fails_over_itself(store)
-        and not has_inner_failover
-    ):
+        return  # the data is only a copy, or an isolated leader rejects writes
+    failover = given(store.spec.failover)
+    is_automatic = failover.automatic or failover.controller is not None or fails_over_itself(store)
+    if not is_automatic and not has_inner_failover:
         raise Unknown("failover.automatic")
+
     if does(store, "elects-by-majority") or stated(store.spec, "replication.mode") == "quorum":
         return  # an old leader finds no majority for its writes
     quorum = stated(store.spec, "replication.write_quorum")
@@ -95,6 +93,7 @@ def leader_without_fencing(store: Datastore | Cache, analyses: Analyses) -> Iter
     replicates_late = stated(store.spec, "replication.mode") == "async" and isinstance(lag_of(store), Known)
     if replicates_late and stated(store.spec, "failover.time") is not None and store.spec.rpo is not None:
         raise NotApplicable  # LAW013 says what such a failover loses
+
     writers = [call for call in store.incoming_calls if call.may_write]
     if not writers and not analyses.load.access_at_least(store, "writes"):
         return
@@ -175,14 +174,7 @@ def write_through_not_atomic(cache: Cache, analyses: Analyses) -> Iterator[Findi
     by_design = cache.spec.strategy is None and behaves(cache, "writes-through")
     if not (by_design or "write-through" in strategies) or cache.backed_by is None:
         raise NotApplicable
-    cache_writers = {call.caller for call in cache.incoming_calls if call.may_write}
-    bypassing = [
-        call
-        for source in _sources(cache.backed_by)
-        for call in source.incoming_calls
-        if call.writes and call.caller not in cache_writers and call.caller is not cache.backed_by
-        if source not in cache_writers  # a service that updates the cache does so for all its callers
-    ]
+    bypassing = _writes_that_bypass(cache, cache.backed_by)
     is_projection = any(projection.to == cache.name for projection in cache.system.manifest.projections.values())
     if not bypassing or is_projection:
         return
@@ -192,11 +184,24 @@ def write_through_not_atomic(cache: Cache, analyses: Analyses) -> Iterator[Findi
         return
     accepted = [call.spec.max_staleness for call in cache.incoming_calls if call.may_read]
     if accepted and isinstance(cache.spec.ttl, float) and all((age or 0) >= cache.spec.ttl for age in accepted):
-        return
+        return  # every reader tolerates data as old as the TTL
+
     first_by_writer: dict[Component, Call] = {}
     for call in bypassing:
         first_by_writer.setdefault(call.caller, call)
     yield from (_bypass_finding(cache, call) for call in first_by_writer.values())
+
+
+def _writes_that_bypass(cache: Cache, origin: Component) -> list[Call]:
+    """Return the writes to the cache's `origin`, or to the store behind it, whose caller doesn't update the cache."""
+    cache_writers = {call.caller for call in cache.incoming_calls if call.may_write}
+    bypassing: list[Call] = []
+    for source in _sources(origin):
+        if source in cache_writers:
+            continue  # a service that updates the cache does so for all its callers
+        writes = [call for call in source.incoming_calls if call.writes]
+        bypassing += [write for write in writes if write.caller not in cache_writers and write.caller is not origin]
+    return bypassing
 
 
 def _bypass_finding(cache: Cache, write: Call) -> Finding:
@@ -277,12 +282,16 @@ def read_repair_without_versions(store: Datastore, analyses: Analyses) -> Iterat
           carts: {conflict_resolution: version-vectors, replication: {factor: 3, read_quorum: 2, write_quorum: 2}}
     """
     declared = "read-repair" in patterns_of(store)
-    repairs = declared or _copies_read(store, analyses) > 1
+    uses_read_repair = declared or _copies_read(store, analyses) > 1
     writers = {call.caller: call for call in store.incoming_calls if call.writes}
-    if not repairs:
+    if not uses_read_repair:
         raise NotApplicable
-    conflicts = stated(store.spec, "replication.mode") == "multi-leader" or store.spec.on_partition == "serve"  # PRM170
-    if store.spec.conflict_resolution == "none" and writers and declared and not conflicts:
+
+    # PRM170 already reports unresolved conflicts in a store that accepts writes in several places.
+    is_reported_elsewhere = (
+        stated(store.spec, "replication.mode") == "multi-leader" or store.spec.on_partition == "serve"
+    )
+    if store.spec.conflict_resolution == "none" and writers and declared and not is_reported_elsewhere:
         yield Finding(
             at=store,
             field="conflict_resolution",
@@ -294,8 +303,10 @@ def read_repair_without_versions(store: Datastore, analyses: Analyses) -> Iterat
             remedy="Store a version with each record (" + quoted_edit("conflict_resolution: version-vectors") + ").",
             related=(Related(store, "uses read repair", "patterns"),),
         )
+
     by_default = store.spec.conflict_resolution is None and behaves(store, "lets-last-write-win")
-    if (store.spec.conflict_resolution != "last-write-wins" and not by_default) or len(writers) < 2:
+    last_write_wins = store.spec.conflict_resolution == "last-write-wins" or by_default
+    if not last_write_wins or len(writers) < 2:
         return
     if all(call.spec.idempotency == "compare-and-set" for call in store.incoming_calls if call.writes):
         return

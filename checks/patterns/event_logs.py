@@ -86,10 +86,10 @@ def events_without_schema_versions(topic: Topic, analyses: Analyses) -> Iterator
         brokers: {events: {topics: {orders: {schema: {versioned: true}}}}}
     """
     schema = topic.spec.message_schema
-    registered = stated(schema, "registry") and stated(schema, "compatibility") != "none"
+    registry_checks_changes = stated(schema, "registry") and stated(schema, "compatibility") != "none"
     versioned = stated(schema, "versioned")
-    unchecked = versioned is None and stated(schema, "compatibility") == "none"
-    unversioned = schema == "none" or unchecked or (versioned is False and not registered)
+    allows_breaking_changes = versioned is None and stated(schema, "compatibility") == "none"
+    unversioned = schema == "none" or allows_breaking_changes or (versioned is False and not registry_checks_changes)
     readers: list[Element] = [consume for consume in topic.consumers if consume.spec.replay]
     readers += [projection for projection in Projection.all_in(topic.system) if _is_rebuilt(projection, topic)]
     if not readers:
@@ -118,8 +118,11 @@ def events_without_schema_versions(topic: Topic, analyses: Analyses) -> Iterator
 def _is_rebuilt(projection: Projection, topic: Topic) -> bool:
     """Return whether the projection has the topic as its source, and is declared or implied to be rebuildable."""
     spec = projection.spec
-    implied = spec.rebuild_time or "event-sourcing" in patterns_of(topic.system)
-    return spec.source == topic.name and bool(implied if spec.rebuildable is None else spec.rebuildable)
+    if spec.source != topic.name:
+        return False
+    if spec.rebuildable is not None:
+        return bool(spec.rebuildable)
+    return bool(spec.rebuild_time) or "event-sourcing" in patterns_of(topic.system)
 
 
 def _has_snapshots(system: System) -> bool:
@@ -166,7 +169,8 @@ def no_snapshots(system: System, analyses: Analyses) -> Iterator[Finding]:
         spec = snapshot.spec
         component = find_component(system, snapshot.spec.of)
         rto = None if component is None else _rto_for_replay(component)
-        if spec.every != "none" or spec.every_events or not spec.replay_rate or rto is None or component is None:
+        may_take_snapshots = spec.every != "none" or spec.every_events
+        if may_take_snapshots or not spec.replay_rate or rto is None or component is None:
             continue
         events = spec.events or _least_event_count(component, analyses)
         if not events and spec.events is None:
@@ -228,7 +232,8 @@ def _rto_for_replay(component: Component) -> float | None:
     # A standby that takes over within the RTO needs no replay, unless the state is corrupt.
     if isinstance(failover_time, float):
         rtos = [time for time in rtos if time is not None and time < failover_time]
-    return min((float(time) for time in (*rtos, getattr(rto, "corruption", None)) if time is not None), default=None)
+    rtos.append(getattr(rto, "corruption", None))
+    return min((float(time) for time in rtos if time is not None), default=None)
 
 
 @check(
@@ -277,11 +282,14 @@ def checkpoint_interval_over_rto(system: System, analyses: Analyses) -> Iterator
     for snapshot in Snapshot.all_in(system):
         spec = snapshot.spec
         component = find_component(system, snapshot.spec.of)
-        rto = None if component is None else _rto_for_replay(component)
-        events, rate_note = (0.0, "") if component is None else _events_between_checkpoints(spec, component, analyses)
-        if rto is None or component is None:
+        if component is None:
+            continue
+        rto = _rto_for_replay(component)
+        events, rate_note = _events_between_checkpoints(spec, component, analyses)
+        if rto is None:
             continue
         if not events or not spec.replay_rate:
+            # The replay time is unknown, but loading the checkpoint may be too slow by itself.
             if spec.every != "none" and (spec.restore_time or 0) > rto:
                 yield _slow_checkpoint_load_finding(snapshot, component, rto)
             continue
@@ -289,12 +297,20 @@ def checkpoint_interval_over_rto(system: System, analyses: Analyses) -> Iterator
         time = load_time + events / spec.replay_rate
         if time <= rto:
             continue
+
         max_events = int((rto - load_time) * spec.replay_rate)
         loading = f"{show(load_time, 's')} to load, " if load_time else ""
-        by_time = events != spec.every_events
+        is_triggered_by_time = events != spec.every_events
+        clears: tuple[Clear, ...] = ()
+        remedy: Remedy = "Speed up checkpoint loading."
+        if max_events > 0:
+            interval = edit_count("every_events", max_events, "events")
+            remedy = "Write a checkpoint every " + interval + " (`every_events`)."
+            if not is_triggered_by_time:
+                clears = (Clear("every_events", max_events, str(max_events), WARNING, snapshot),)
         yield Finding(
             at=snapshot,
-            field="every" if by_time else "every_events",
+            field="every" if is_triggered_by_time else "every_events",
             message=(
                 f"If '{component.label}' restarts just before a checkpoint, recovery takes {show(time, 's')} "
                 f"({loading}{show(events, 'events')} to replay{rate_note}), but its recovery time objective (`rto`) is "
@@ -309,12 +325,8 @@ def checkpoint_interval_over_rto(system: System, analyses: Analyses) -> Iterator
                 Evidence("rto", rto, "s"),
             ),
             formula="restore time + events / replay rate <= rto",
-            clears=(Clear("every_events", max_events, str(max_events), WARNING, snapshot),)
-            if max_events > 0 and not by_time
-            else (),
-            remedy="Write a checkpoint every " + edit_count("every_events", max_events, "events") + " (`every_events`)."
-            if max_events > 0
-            else "Speed up checkpoint loading.",
+            clears=clears,
+            remedy=remedy,
             related=(Related(component, "sets the RTO", "rto"),),
         )
 
@@ -432,6 +444,7 @@ def _recovery_remedy(source: Topic | None) -> Remedy:
 
 
 def _has_no_backup(target: Component) -> bool:
+    """Return whether the component is known to have no backup. A cache with no backing store has none by default."""
     if isinstance(target, Datastore):
         return backup_of(target) == "none" and not is_saved_otherwise(target)
     backup = stated(target.spec, "backup")

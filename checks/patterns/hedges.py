@@ -142,9 +142,11 @@ def hedge_over_budget(call: Call, analyses: Analyses) -> Iterator[Finding]:
     if not medians or (budget is not None and budget < 0.5):
         raise NotApplicable
     median = None if None in medians else min(medians)
-    target = call.targets[medians.index(median)]  # of several, the fastest
+    target = call.targets[medians.index(median)]  # the first without a median, or else the fastest
     if hedge_after is None:
         raise Unknown("hedge.after")
+
+    # Without a median, the mean and the tail latency may still show that the hedge is too early.
     if median is None and (reason := _early_hedge_reason(hedge_after, call.target)):
         yield Finding(
             at=call,
@@ -160,6 +162,7 @@ def hedge_over_budget(call: Call, analyses: Analyses) -> Iterator[Finding]:
         return
     if median is None and hedge_after < (stated(target.spec, "latency.mean") or 0):
         raise unknown_at(target, "latency.p50")  # a long tail can put the mean far above it
+
     if not isinstance(median, int | float) or hedge_after >= median:
         return
     p95 = stated(target.spec, "latency.p95")
@@ -214,7 +217,11 @@ def _early_hedge_reason(hedge_after: float, target: Component | None) -> str:
         return ""
     mean = stated(target.spec, "latency.mean")
     p99 = stated(target.spec, "latency.p99")
-    if not mean or not p99 or not mean <= p99 <= SHORT_TAIL * mean or hedge_after >= mean / 2:
+    if not mean or not p99:
+        return ""
+    # With a short tail, the median is above half the mean, so an earlier hedge repeats most requests.
+    has_short_tail = mean <= p99 <= SHORT_TAIL * mean
+    if not has_short_tail or hedge_after >= mean / 2:
         return ""
     return (
         f", but '{target.label}' takes {show(mean, 's')} on average (p99 {show(p99, 's')}), so most requests are "

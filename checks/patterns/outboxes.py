@@ -117,11 +117,14 @@ def _delivers_at_most_once(topic: Topic, analyses: Analyses) -> bool:
     """Return whether the topic delivers at most once, by `delivery`, by its technology, or by a declared setting."""
     if topic.spec.delivery is not None:
         return bool(topic.spec.delivery == "at-most-once")
-    gap = missing(
-        topic, "AtLeastOnceDelivery", "messages", analyses, *(consume.consumer for consume in topic.consumers)
-    )
-    # Count a gap that no setting controls, or that a declared setting causes, but not an assumed default.
-    return gap is not None and (gap.key is None or gap.said is not None)
+    consumers = [consume.consumer for consume in topic.consumers]
+    gap = missing(topic, "AtLeastOnceDelivery", "messages", analyses, *consumers)
+    if gap is None:
+        return False
+    # A default that the user may have changed doesn't count.
+    no_setting_controls_it = gap.key is None
+    is_caused_by_declared_setting = gap.said is not None
+    return no_setting_controls_it or is_caused_by_declared_setting
 
 
 def _relay_name(publish: Publish) -> str:
@@ -145,9 +148,11 @@ def _at_most_once_finding(publish: Publish, topic: Topic) -> Finding:
 
 def _stated_acks(publish: Publish, analyses: Analyses) -> str | None:
     """Return the `acks` that the publish or the settings of its relay declare, or None."""
-    # If others read the log and publish from it, their settings are not known.
-    is_relay = publish.spec.via == "outbox" or runs(publish.publisher, "debezium", "kafka-connect")
-    setting = acks(publish, analyses) if is_relay or publish.spec.acks is not None else None
+    # With change data capture by a separate process, the publisher's own settings aren't those of the relay.
+    publisher_is_relay = publish.spec.via == "outbox" or runs(publish.publisher, "debezium", "kafka-connect")
+    if not publisher_is_relay and publish.spec.acks is None:
+        return None
+    setting = acks(publish, analyses)
     return None if setting is None or setting.by_default else str(setting.value)
 
 
@@ -167,9 +172,10 @@ def _denied_by_all_edges(field: str, section: str = "calls", *, unless: str = ""
     """
 
     def denying_section(component: Component) -> str:
-        if unless and any(getattr(edge.spec, unless) not in (None, "none") for edge in getattr(component, section, ())):
+        edges = getattr(component, section, ())
+        if unless and any(getattr(edge.spec, unless) not in (None, "none") for edge in edges):
             return ""
-        values = {str(getattr(edge.spec, field)) for edge in getattr(component, section, ())}
+        values = {str(getattr(edge.spec, field)) for edge in edges}
         return section if values == {"none"} else ""
 
     return denying_section
@@ -193,9 +199,11 @@ def _denied_by_none(field: str) -> Callable[[Component], str]:
 def _field_denying_bulkhead(component: Component) -> str:
     """Return "calls" if each call sets `bulkhead: none` and has no equivalent control, or else ""."""
     pooled = [call for call in getattr(component, "calls", ()) if call.spec.pool not in (None, "none")]
-    pools = {call.spec.pool.name or call for call in pooled}
-    # A pool for each dependency is a bulkhead too.
-    return "" if len(pools) > 1 else _denied_by_all_edges("bulkhead", unless="adaptive_concurrency")(component)
+    pools = {call.spec.pool.name or call for call in pooled}  # an unnamed pool belongs to its call alone
+    if len(pools) > 1:
+        return ""  # a pool for each dependency is a bulkhead too
+    denying_field_of = _denied_by_all_edges("bulkhead", unless="adaptive_concurrency")
+    return denying_field_of(component)
 
 
 def _denied_by_other_strategy(declared: str) -> Callable[[Component], str]:

@@ -99,15 +99,19 @@ def scatter_gather_all_or_nothing(call: Call, analyses: Analyses) -> Iterator[Fi
         return
     if availability_bound(target) is not None and not has_too_few_requests(target):
         raise NotApplicable
+
     declared = (stated(target.spec, f"{source}.availability") for source in ("own", "sla", "slo"))
     candidates = (measured_availability(target), *declared)
     availability = next((value for value in candidates if isinstance(value, float)), None)
     slo = analyses.objectives.availability(call.caller)
     if slo is None or not isinstance(availability, int | float):
         raise NotApplicable
+
     objective = slo.value
     flow = slo.flow
-    combined = 1 - min(1.0, slo.share * float(call.spec.share)) * (1 - availability**count)
+    share_that_fans_out = min(1.0, slo.share * float(call.spec.share))
+    chance_any_call_fails = 1 - availability**count
+    combined = 1 - share_that_fans_out * chance_any_call_fails
     if combined >= objective:
         return
     yield Finding(
@@ -176,21 +180,22 @@ def bulkhead_not_isolated(call: Call, analyses: Analyses) -> Iterator[Finding]:
           stock: {}
         externals: {bank: {}}
     """
-    max_calls = stated(call.spec, "bulkhead.max_concurrent")
+    declared_limit = stated(call.spec, "bulkhead.max_concurrent")
     workers = stated(call.caller.spec, "capacity.concurrency")
     others = [other for other in call.caller.calls if other.targets != call.targets and not other.spec.asynchronous]
-    is_absent = call.spec.bulkhead == NONE
-    if max_calls is None and not is_absent:
+    has_no_bulkhead = call.spec.bulkhead == NONE
+    if declared_limit is None and not has_no_bulkhead:
         raise NotApplicable
     if workers is None or not others or call.spec.asynchronous:
         raise NotApplicable
     max_calls = limit_in_flight(call)
     queued = stated(call.spec, "bulkhead.max_waiting") or 0
     if min(max_calls, limit_at_pool(call, fewest(call.caller), analyses.load)) < workers:
-        return
+        return  # the bulkhead or the connection pool keeps a worker free
+
     ties_up_all = _ties_up_all_workers(call, workers, analyses)
-    if is_absent:
-        if ties_up_all is None:  # otherwise LAW024 checks it
+    if has_no_bulkhead:
+        if ties_up_all is None:  # with a known load, LAW024 checks it
             yield _no_bulkhead_finding(call, others[0], workers)
         return
     severity = INFO if ties_up_all is False else WARNING
@@ -332,4 +337,5 @@ def _fills_within(consume: Consume, seconds: float, analyses: Analyses) -> bool:
         return True
     if consume.topic is None or not size or not count:
         return False
-    return bool(QUIET_SHARE * analyses.load.mean_of_topic_at_least(consume.topic) * seconds >= size * count)
+    quiet_rate = QUIET_SHARE * analyses.load.mean_of_topic_at_least(consume.topic)
+    return bool(quiet_rate * seconds >= size * count)

@@ -86,7 +86,9 @@ def projection_lag_over_promise(system: System, analyses: Analyses) -> Iterator[
         if max_lag is not None and lag > max_lag:
             yield _lag_finding(projection, lag, max_lag, projection, "max_lag", "its `max_lag` allows")
             continue
+
         target = find_component(system, projection.spec.to)
+        # Without a limit of its own, the projection has that of the consumer that fills it.
         consumes = _consumes_that_fill(projection) if max_lag is None else ()
         for consume in consumes:
             if consume.spec.max_lag is not None and lag > consume.spec.max_lag:
@@ -99,6 +101,8 @@ def projection_lag_over_promise(system: System, analyses: Analyses) -> Iterator[
                     f"`max_lag` on '{consume.consumer.label}' allows",
                 )
                 break
+
+        # Readers have limits too, unless they can fall back to another store.
         if target is None or projection.spec.fallback not in (None, "none"):
             continue
         for call in _reads_served_by(target, find_component(system, projection.spec.source)):
@@ -126,13 +130,13 @@ def _reads_served_by(target: Component, source: Component | None) -> Iterator[Ca
     seen = {target, *(call.caller for call in _reads_of(source))}
     # This is a breadth-first search towards the callers, so `reached` grows during the loop.
     for component in reached:
-        further = [edge.source for edge in component.incoming if edge.kind == "backed_by"]
+        intermediaries = [edge.source for edge in component.incoming if edge.kind == "backed_by"]
         for call in _reads_of(component):
             yield call
             if call.spec.max_staleness is None and call.follows_request and not restriction_of(call):
-                further.append(call.caller)
-        reached.extend(user for user in dict.fromkeys(further) if user not in seen)
-        seen.update(further)
+                intermediaries.append(call.caller)
+        reached.extend(user for user in dict.fromkeys(intermediaries) if user not in seen)
+        seen.update(intermediaries)
 
 
 def _reads_of(target: Component | None) -> Iterator[Call]:
@@ -216,7 +220,7 @@ def no_fallback_to_the_write_side(system: System, analyses: Analyses) -> Iterato
         target = find_component(system, projection.spec.to)
         if projection.spec.fallback not in (None, "none") or rebuild_time is None or target is None:
             continue
-        unanswered = [
+        downtime_of_reads = [
             (call, seconds * float(call.spec.share))
             for call, seconds in _downtimes(target, rebuild_time)
             if "none" in (projection.spec.fallback, stated(call.spec, "fallback.use"))
@@ -224,7 +228,9 @@ def no_fallback_to_the_write_side(system: System, analyses: Analyses) -> Iterato
         for flow in analyses.promises.of_availability:
             if flow.system is not system:
                 continue
-            downtime = max((seconds for call, seconds in unanswered if _flow_needs_call(flow, call)), default=0.0)
+            downtime = max(
+                (seconds for call, seconds in downtime_of_reads if _flow_needs_call(flow, call)), default=0.0
+            )
             slo = analyses.promises.objective(flow)
             availability = stated(slo, "availability")
             window = window_of(flow)
@@ -274,7 +280,9 @@ def _reads_without_fallback(target: Component) -> Iterator[Call]:
 
 def _flow_needs_call(flow: Flow, call: Call) -> bool:
     """Return whether requests of the flow need the call. They do not if it belongs to other flows or operations."""
-    is_named = flow is flow.system.flows.get(flow.name)  # otherwise it means all requests to a service
-    if is_named and request_makes(call, flow) is False:
+    is_declared_flow = flow is flow.system.flows.get(flow.name)
+    if not is_declared_flow:  # it stands for all requests to its entry service
+        return call.caller in RequestGraph().needed_by([given(flow.entry)])
+    if request_makes(call, flow) is False:
         return False
-    return call.caller in RequestGraph().needed_by([flow if is_named else given(flow.entry)])
+    return call.caller in RequestGraph().needed_by([flow])

@@ -77,15 +77,17 @@ def escrow_lock_outlives_reservation(system: System, analyses: Analyses) -> Iter
         lock = system.locks.get(str(reservation.spec.lock))
         lock_time = reservation.spec.lock_ttl if lock is None else stated(lock.spec, "ttl")
         if lock_time is None and reservation.spec.lock_ttl is not None:
-            lock = None
+            lock = None  # the named lock has no TTL, so the reservation's own value is the one to report
             lock_time = reservation.spec.lock_ttl
         if lock_time == "none" or (lock_time is None and lock is not None and lock.spec.hold):
             # Without a TTL, the lock lasts as long as it is held, which is short for a row lock.
             hold = None if lock is None else lock.spec.hold
             lock_time = hold or math.inf
+
         ttl = lifetime_of(system, reservation.spec)
         if not isinstance(ttl, int | float) or not isinstance(lock_time, int | float) or lock_time <= ttl:
             continue
+
         is_finite = lock_time < math.inf
         held = f"for {show(lock_time, 's')}" if is_finite else "forever"
         when = f"In the {show(lock_time - ttl, 's')} gap" if is_finite else "Once the reservation expires"

@@ -105,6 +105,7 @@ def saga_step_without_compensation(transaction: Transaction, analyses: Analyses)
         later = list(enumerate(steps[index + 1 :], index + 1))
         failing = _first_step_that_can_fail(transaction, later)
         if failing is None:
+            # Whether a later step can fail is unknown until it declares its compensation.
             undecided += [
                 f"steps[{later_index}].undo"
                 for later_index, later_step in later
@@ -309,7 +310,9 @@ def _loses_state_on_restart(keeper: Component, analyses: Analyses) -> bool:
     if stated(keeper.spec, "stateful"):
         return not _is_workflow_engine(keeper)
     loss = crash_loss(keeper, analyses) if runs(keeper, "redis", "valkey") else None
-    if isinstance(loss, CrashLoss) and (loss.is_total or loss.most <= SYNCED["everysec"]):
+    one_second = SYNCED["everysec"]
+    if isinstance(loss, CrashLoss) and (loss.is_total or loss.most <= one_second):
+        # Redis that loses at most a second of writes keeps the state, unless it is a cache that may evict any key.
         policy = analyses.measures.setting(keeper, "maxmemory-policy")
         evicts = isinstance(keeper, Cache) and policy is not None and str(policy.value).startswith("allkeys")
         return loss.is_total or evicts
@@ -445,19 +448,20 @@ def stuck_sagas_unmonitored(transaction: Transaction, analyses: Analyses) -> Ite
             monitored: true
             steps: [{do: reserve the room, on: hotel, undo: cancel it}, {do: charge the card, on: bank}]
     """
-    watching = (stated(transaction.system.manifest.operations, field) for field in ("monitoring", "alerts"))
-    if transaction.spec.monitored is None and "none" not in watching:
+    # If the system has no monitoring or no alerts at all, the saga is known to be unmonitored.
+    system_settings = (stated(transaction.system.manifest.operations, field) for field in ("monitoring", "alerts"))
+    if transaction.spec.monitored is None and "none" not in system_settings:
         raise Unknown("monitored")
     stuck = None if transaction.spec.monitored else next(_steps_that_can_get_stuck(transaction), None)
     if stuck is None:
         return
     steps = transaction.steps
-    (step, needed) = stuck
+    step, component = stuck
     yield Finding(
         at=transaction,
         field="monitored",
         message=(
-            f"No alert fires when the '{transaction.name}' saga gets stuck. If '{needed.label}' doesn't respond to "
+            f"No alert fires when the '{transaction.name}' saga gets stuck. If '{component.label}' doesn't respond to "
             f"`{step.undo}`, `{step.do}` is never undone"
         ),
         summary=f"no alert for stuck '{transaction.name}' sagas",
@@ -467,22 +471,28 @@ def stuck_sagas_unmonitored(transaction: Transaction, analyses: Analyses) -> Ite
 
 
 def _steps_that_can_get_stuck(transaction: Transaction) -> Iterator[tuple[Any, Component]]:
-    """Yield the steps whose compensation may never finish, each with the component that it needs; providers first."""
-    open_steps = []
+    """Yield (step, component it needs) for each step whose compensation may never finish.
+
+    Steps on an external provider always count, and come first. Other steps count if the saga isn't known to end in
+    time. An expiring reservation or a reconciliation cleans up without the compensation.
+    """
+    compensated_steps = []
     for step in transaction.steps[:-1]:  # the last step is never compensated
         if not can_be_undone(step) or _reservation_expires(transaction, step):
             continue
         changed = changed_by(transaction, step)
         if changed and not _is_reconciled(changed):
-            open_steps.append((step, changed))
-    for step, changed in open_steps:
+            compensated_steps.append((step, changed))
+
+    for step, changed in compensated_steps:
         for component in changed:
             if isinstance(component, External):
                 yield step, component
+
     # PAT021 reports steps without a timeout.
     waits_forever = any(timeout_of(transaction, step) == math.inf for step in transaction.steps)
     if not waits_forever and not ends_in_time(transaction):
-        yield from ((step, changed[0]) for step, changed in open_steps)
+        yield from ((step, changed[0]) for step, changed in compensated_steps)
 
 
 def _is_reconciled(changed: list[Component]) -> bool:
@@ -547,7 +557,10 @@ def synchronous_saga(transaction: Transaction, analyses: Analyses) -> Iterator[F
     waiting = [] if orchestrator is None else list(_waiting_for(orchestrator))
     limits = [(time, waiter) for waiter in waiting if (time := _gives_up_after(waiter, analyses)) < math.inf]
     if not limits:
-        raise Unknown("steps.timeout") if any(isinstance(waiter, Call) for waiter in waiting) else NotApplicable
+        if any(isinstance(waiter, Call) for waiter in waiting):
+            raise Unknown("steps.timeout")
+        raise NotApplicable
+
     limit, first_to_time_out = min(limits, key=lambda pair: pair[0])
     waiter_name = first_to_time_out.caller.label if isinstance(first_to_time_out, Call) else first_to_time_out.name
     total = total_time(transaction, with_endless=True)
@@ -596,7 +609,8 @@ def _waiting_for(orchestrator: Component) -> Iterator[Call | Component]:
                 continue
             yield call
             yield from call.through
-            if call.follows_request and not restriction_of(call) and call.caller not in seen:
+            is_made_for_every_request = call.follows_request and not restriction_of(call)
+            if is_made_for_every_request and call.caller not in seen:
                 seen.add(call.caller)
                 reached.append(call.caller)
         yield from (network for flow in component.entered_by for network in flow.through)

@@ -119,11 +119,10 @@ def _shared_effects(copy: Caller, original: Component | None) -> Iterator[tuple[
     for effect, target in effects_of(copy):
         users = {edge.source for edge in target.incoming if not _only_compares(edge.source)}
         passes_on = isinstance(target, Service) and not target.entered_by and any(effects_of(target))
-        is_private = (
-            original_has_effects
-            and (passes_on or isinstance(target, Datastore | Cache | Topic))
-            and users <= shadow_only
-        )
+        # A service that only passes effects on is harmless itself, and its own writes are checked in turn.
+        can_be_private = passes_on or isinstance(target, Datastore | Cache | Topic)
+        only_shadow_uses_it = users <= shadow_only
+        is_private = original_has_effects and can_be_private and only_shadow_uses_it
         if is_private:
             shadow_only.add(target)
         writes = isinstance(effect, Publish) or effect.writes or isinstance(target, External)
@@ -133,5 +132,8 @@ def _shared_effects(copy: Caller, original: Component | None) -> Iterator[tuple[
 
 def _only_compares(user: Component) -> bool:
     """Return whether the component changes nothing and answers nobody, like a job that compares both versions."""
-    reads = isinstance(user, Job) or (isinstance(user, Service) and len(user.calls) + len(user.consumes) > 1)
-    return reads and not user.incoming and not user.entered_by and not any(effects_of(user))
+    may_read_both = isinstance(user, Job) or (isinstance(user, Service) and len(user.calls) + len(user.consumes) > 1)
+    if not may_read_both:
+        return False
+    has_users = user.incoming or user.entered_by
+    return not has_users and not any(effects_of(user))

@@ -82,8 +82,11 @@ def sidecar_overhead_over_budget(system: System, analyses: Analyses) -> Iterator
     paths = []
     for flow in analyses.promises.made_by(system):
         has_latency_slo = any(limits_of(flow, analyses.promises.objective(flow)))
-        if not has_latency_slo or analyses.latencies.at_entry(flow).points:
+        if not has_latency_slo:
             continue
+        entry_declares_latency = bool(analyses.latencies.at_entry(flow).points)
+        if entry_declares_latency:
+            continue  # that latency already includes the sidecars
         path = analyses.latencies.path(flow)
         if path is not None and any(sidecars(step.call) for step in path.steps):
             paths.append((flow, path))
@@ -115,7 +118,7 @@ def _latency(component: Component, basis: str) -> float | None:
 
 
 def _count_with_latency(components: list[Component], basis: str) -> int:
-    """Return how many of the components declare a latency for this basis."""
+    """Return how many of the components declare the latency statistic `basis`, such as "mean" or "p99"."""
     return sum(_latency(component, basis) is not None for component in components)
 
 
@@ -133,25 +136,28 @@ def _overhead_findings(
 
     def sum_along_path(name: str, by_call: Callable[[Call], float]) -> float:
         """Return the sum of `by_call` over the calls of the path that are frequent enough for the quantile."""
+        cache_key = (name, basis, limit.q)
         return path.added_by_step(
-            (name, basis, limit.q), lambda step: by_call(step.call) if share_quantile(limit.q, step.part.share) else 0.0
+            cache_key, lambda step: by_call(step.call) if share_quantile(limit.q, step.part.share) else 0.0
         )
 
     call_time = sum_along_path("calls", lambda call: total_latency(call.targets[:1]))
     sidecar_time = sum_along_path("sidecars", lambda call: total_latency(sidecars(call)))
     # Percentiles don't add up, so their sum doesn't prove that the calls alone are too slow.
-    is_slow_anyway = exceeds(call_time, limit.seconds) and (basis != limit.name or not sidecar_time)
+    sums_percentiles = basis == limit.name
+    is_slow_anyway = exceeds(call_time, limit.seconds) and (not sums_percentiles or not sidecar_time)
     if is_slow_anyway or not exceeds(call_time + sidecar_time, limit.seconds):
         return
-    passes = round(sum_along_path("passes", lambda call: float(len(sidecars(call)))))
-    shorter = at_most(max(0.0, limit.seconds - call_time) / passes, "s")
+
+    hops = round(sum_along_path("passes", lambda call: float(len(sidecars(call)))))
+    per_hop = at_most(max(0.0, limit.seconds - call_time) / hops, "s")
     yield Finding(
         at=all_sidecars[0],
         field=field,
         message=(
             f"'{flow.name}' has a {limit.name} SLO of {show(limit.seconds, 's')}, but its calls take "
             f"{show(call_time, 's')} and '{all_sidecars[0].label}' adds another {show(sidecar_time, 's')} "
-            f"({show(passes, 'proxy hops')} in sequence, each at its {basis} latency)"
+            f"({show(hops, 'proxy hops')} in sequence, each at its {basis} latency)"
         ),
         summary=f"sidecars slow '{flow.name}' by {show(sidecar_time, 's')}",
         exposure=(call_time + sidecar_time) / limit.seconds if limit.seconds else None,
@@ -161,8 +167,8 @@ def _overhead_findings(
             Evidence("objective", limit.seconds, "s"),
         ),
         formula="call time + proxy hops x sidecar latency <= SLO",
-        clears=(Clear(field, shorter.value, shorter.text, WARNING),)
-        if len(all_sidecars) == 1 and shorter.value
+        clears=(Clear(field, per_hop.value, per_hop.text, WARNING),)
+        if len(all_sidecars) == 1 and per_hop.value
         else (),
         remedy="Run the calls in parallel (same `stage`), or batch them into one call.",
         related=(Related(flow, "sets the SLO", limit.field),),

@@ -42,6 +42,7 @@ from archlint.plugin import (
     Known,
     NotApplicable,
     Related,
+    Remedy,
     Service,
     Trait,
     Unknown,
@@ -167,6 +168,7 @@ def retry_amplification(subject: Call | Flow, analyses: Analyses) -> Iterator[Fi
             queue: {depth: 20}
     """
     amplification = analyses.amplification
+    # A flow is checked as the call by which its requests enter the system.
     call = amplification.ways_in.get(subject) if isinstance(subject, Flow) else subject
     if call is None or not (is_retried(call) or call in amplification.storms):
         raise NotApplicable
@@ -174,15 +176,20 @@ def retry_amplification(subject: Call | Flow, analyses: Analyses) -> Iterator[Fi
     # PRM082 already reports these unlimited retries as an error.
     if is_endless and severity_of_unlimited(call, analyses) == ERROR:
         raise NotApplicable
+
     hits = [judge(target, storm, amplification) for target, storm in amplification.storms.get(call, ())]
-    reportable = [
-        hit for hit in hits if hit.verdict is not None and not _is_reported_further_in(hit, call, amplification)
-    ]
-    reportable = [hit for hit in reportable if hit.verdict != "many tries" or not is_endless]
+    reportable = []
+    for hit in hits:
+        is_harmless = hit.verdict is None
+        if is_harmless or _is_reported_further_in(hit, call, amplification):
+            continue
+        # PRM082 reports the number of unlimited attempts, so only an overloaded target is news.
+        overloads_target = hit.verdict != "many tries"
+        if overloads_target or not is_endless:
+            reportable.append(hit)
     if reportable:
-        yield _amplification_finding(
-            subject, call, max(reportable, key=lambda hit: (SEVERITY[hit.verdict], hit.exposure)), analyses
-        )
+        worst = max(reportable, key=lambda hit: (SEVERITY[hit.verdict], hit.exposure))
+        yield _amplification_finding(subject, call, worst, analyses)
         return
     missing = [name for hit in hits for name in hit.missing]
     if missing:
@@ -190,7 +197,10 @@ def retry_amplification(subject: Call | Flow, analyses: Analyses) -> Iterator[Fi
 
 
 def _is_endless(call: Call, analyses: Analyses) -> bool:
-    """Return whether the call is retried without any limit, so that PRM082 reports it with the load that it makes."""
+    """Return whether the call's retries have no limit on attempts, total time or budget, although they need one.
+
+    PRM082 reports such a call, with the load that it causes.
+    """
     limits = (attempts(call), analyses.retries.cap(call))
     unbounded = all(isinstance(limit, Known) and limit.value == math.inf for limit in limits)
     return unbounded and _has_no_budget(call) and not may_retry_forever(call, analyses)
@@ -198,10 +208,14 @@ def _is_endless(call: Call, analyses: Analyses) -> bool:
 
 def _is_reported_further_in(hit: Hit, call: Call, amplification: Amplification) -> bool:
     """Return whether a layer closer to the target already reports the amplification, including this layer's."""
+    # The other verdicts mean that this target is overloaded, which is always reported.
     if hit.verdict != "many tries":
         return False
     for target, storm in amplification.storms_within.get(call, ()):
-        if not _retries_only_conflicts(storm) and judge(target, storm, amplification).verdict is not None:
+        if _retries_only_conflicts(storm):
+            continue
+        is_harmful = judge(target, storm, amplification).verdict is not None
+        if is_harmful:
             return True
     return False
 
@@ -214,34 +228,22 @@ def _amplification_finding(subject: Call | Flow, call: Call, hit: Hit, analyses:
     amplification = analyses.amplification
     storm = hit.storm
     overload = hit.overload if hit.verdict != "many tries" else None
+
     factors = amplification.factors(storm)
     factors_text = " x ".join("unlimited" if factor == math.inf else show(factor) for factor in factors)
     layers_text = " across retry layers" if len(factors) > 1 else ""
     is_endless = _has_no_end(storm, amplification)
     multiple_text = "without limit" if is_endless else f"up to {show(storm.tries)}x"
     attempt_count = storm.tries if overload is None else overload.tries
+
     other_layers = tuple(layer for layer in storm.layers if layer is not call and is_retried(layer))
     balancers = _retrying_balancers(storm)
     multiplying: list[Call | Component] = [*other_layers, *balancers]
-    remedy = (
-        f"Add a retry budget that limits {name_element(call)} to 10% extra load ("
-        + quoted_edit("retries.budget: 10%", call)
-        + ")."
-    )
-    if not is_retried(call):
-        remedy = (
-            f"Limit '{next(iter(balancers)).label}' to two attempts per request"
-            + implied_edit("retries.attempts", "2", next(iter(balancers)))
-            + " (`retries.attempts`)."
-        )
-    elif other_layers:
-        names = listed([name_element(layer) for layer in other_layers])
-        budgets = [implied_edit("retries.budget", "10%", layer) for layer in other_layers]
-        remedy += f" Do the same for {names}." + joined("", budgets)
-    if is_retried(call) and not can_be_set(call, "retries.budget"):
-        remedy = f"Limit {name_element(call)} to two attempts (" + quoted_edit("retries.attempts: 2", call) + ")."
+
+    remedy = _advise_fewer_retries(call, other_layers, list(balancers))
     if overload is not None and isinstance(hit.target, Service):
         remedy += f" In '{hit.target.label}', drop queued requests whose callers have timed out (`queue.timeout`)."
+
     assumed_count = _instance_count_assumption(storm)
     assumed_retries = _balancer_retry_assumption(balancers, overload)
     if is_retried(call):
@@ -281,6 +283,29 @@ def _amplification_finding(subject: Call | Flow, call: Call, hit: Hit, analyses:
     )
 
 
+def _advise_fewer_retries(call: Call, other_layers: tuple[Call, ...], balancers: list[Component]) -> Remedy:
+    """Return advice to give each retrying call a budget, or to allow two attempts where no budget can be set."""
+    if not is_retried(call):  # the retries come from a load balancer on the way
+        balancer = balancers[0]
+        return (
+            f"Limit '{balancer.label}' to two attempts per request"
+            + implied_edit("retries.attempts", "2", balancer)
+            + " (`retries.attempts`)."
+        )
+    if not can_be_set(call, "retries.budget"):
+        return f"Limit {name_element(call)} to two attempts (" + quoted_edit("retries.attempts: 2", call) + ")."
+    remedy = (
+        f"Add a retry budget that limits {name_element(call)} to 10% extra load ("
+        + quoted_edit("retries.budget: 10%", call)
+        + ")."
+    )
+    if other_layers:
+        names = listed([name_element(layer) for layer in other_layers])
+        budgets = [implied_edit("retries.budget", "10%", layer) for layer in other_layers]
+        remedy += f" Do the same for {names}." + joined("", budgets)
+    return remedy
+
+
 def _has_no_end(storm: Storm, amplification: Amplification) -> bool:
     """Return whether any layer of the retry storm makes unlimited attempts."""
     return math.inf in amplification.factors(storm)
@@ -307,8 +332,14 @@ def _retrying_balancers(storm: Storm) -> dict[Component, int]:
 
 def _instance_count_assumption(storm: Storm) -> str:
     """Return "many instances of X" if a load balancer retries on every instance and their count is unknown, or ""."""
-    endless = (layer for layer in storm.layers if attempts_through_balancers(layer, REPORTED) == ENDLESS)
-    return next((f"many instances of {name_targets(layer)}" for layer in endless if most_behind(layer) is None), "")
+    for layer in storm.layers:
+        retries_on_every_instance = attempts_through_balancers(layer, REPORTED) == ENDLESS
+        if not retries_on_every_instance:
+            continue
+        instance_count = most_behind(layer)
+        if instance_count is None:
+            return f"many instances of {name_targets(layer)}"
+    return ""
 
 
 def _balancer_retry_assumption(balancers: dict[Component, int], overload: Overload | None) -> str:
@@ -336,45 +367,74 @@ def _is_gentle(storm: Storm, analyses: Analyses) -> bool:
     amplification = analyses.amplification
     if _retries_only_conflicts(storm) or _is_bounded(storm, amplification):
         return True
-    # The layers run from the one nearest the target outwards.
-    call = storm.layers[0]
-    spec = storm.layers[0].spec
+
+    innermost = storm.layers[0]
     outermost = storm.layers[-1]
-    if outermost is not call and is_patient(outermost, analyses):
-        return storm.tries / amplification.relayed(outermost) <= MUCH
-    if len(amplification.factors(storm)) == 1 and _keeps_its_pace(call):
+    # Background work spreads its own retries over time, so only the layers inside it add load.
+    if outermost is not innermost and is_patient(outermost, analyses):
+        attempts_of_inner_layers = storm.tries / amplification.relayed(outermost)
+        return attempts_of_inner_layers <= MUCH
+    has_one_multiplier = len(amplification.factors(storm)) == 1
+    if has_one_multiplier and _keeps_its_pace(innermost):
         return True
-    if len(storm.layers) > 1 or stated(spec, "retries.backoff") != "exponential":
+    return len(storm.layers) == 1 and _only_layer_spreads_attempts(storm, analyses)
+
+
+def _only_layer_spreads_attempts(storm: Storm, analyses: Analyses) -> bool:
+    """Return whether the one retrying call of a storm spreads its attempts out with exponential backoff.
+
+    Unless it is background work that can wait, it also needs jitter and a moderate number of attempts.
+    """
+    call = storm.layers[0]
+    if stated(call.spec, "retries.backoff") != "exponential":
         return False
     if is_patient(call, analyses):
         return True
-    is_usual = backs_off(call) and storm.tries <= USUAL_ATTEMPTS and len(amplification.factors(storm)) == 1
-    is_timer = spec.every is not None and storm.tries < ENDLESS
-    return (is_usual or is_timer) and stated(spec, "retries.jitter") not in (None, "none")
+    makes_few_attempts = backs_off(call) and storm.tries <= USUAL_ATTEMPTS
+    is_common_practice = makes_few_attempts and len(analyses.amplification.factors(storm)) == 1
+    is_bounded_timer = call.spec.every is not None and storm.tries < ENDLESS
+    return (is_common_practice or is_bounded_timer) and stated(call.spec, "retries.jitter") not in (None, "none")
 
 
 def _keeps_its_pace(call: Call) -> bool:
-    """Return whether a timer's call backs off enough that retries at most quadruple its rate."""
-    every = call.spec.every
-    wait = stated(call.spec, "retries.base")
+    """Return whether a periodic call waits so long between retries that they at most quadruple its rate."""
+    period = call.spec.every
+    first_backoff = stated(call.spec, "retries.base")
     has_waits = stated(call.spec, "retries.backoff") != "none"
-    return every is not None and wait is not None and has_waits and bool(every <= MUCH * wait)
+    if period is None or first_backoff is None or not has_waits:
+        return False
+    tolerated_multiple = MUCH
+    return bool(period <= tolerated_multiple * first_backoff)
 
 
 def _is_bounded(storm: Storm, amplification: Amplification) -> bool:
-    """Return whether a layer limits the load, the layers above it back off, and those below make few attempts."""
+    """Return whether some call in the chain caps the retry load, by limiting concurrent retries or being shed.
+
+    The calls between it and the target must multiply a request by at most `MUCH` (4), and all retrying calls from it
+    outwards must back off.
+    """
     attempts_below = 1.0
-    for call in dict.fromkeys((storm.call, *storm.layers)):
+    calls_from_target_outwards = dict.fromkeys((storm.call, *storm.layers))
+    for call in calls_from_target_outwards:
         if attempts_below <= MUCH and (confines_retries(call) or is_shed(call)):
-            outer = storm.layers if call is storm.call else storm.layers[storm.layers.index(call) :]
-            return all(map(backs_off, outer))
-        attempts_below *= amplification.own(call) if call is storm.call else amplification.relayed(call)
+            position = 0 if call is storm.call else storm.layers.index(call)
+            return all(map(backs_off, storm.layers[position:]))
+        attempts_below *= _attempts_in_storm(call, storm, amplification)
     return False
+
+
+def _attempts_in_storm(call: Call, storm: Storm, amplification: Amplification) -> float:
+    """Return the attempts per request that one call of the chain makes during the retry storm."""
+    # The innermost call sees the slow target itself. The calls further out see only the errors that are passed on.
+    is_innermost = call is storm.call
+    return amplification.own(call) if is_innermost else amplification.relayed(call)
 
 
 def _retries_only_conflicts(storm: Storm) -> bool:
     """Return whether the lowest layer repeats only conflicts, so that a failing target causes no retries."""
-    return storm.layers[:1] == (storm.call,) and not retries_errors(storm.call)
+    innermost_call_is_retried = storm.layers[:1] == (storm.call,)
+    # A retried call that doesn't retry errors can only be retrying write conflicts.
+    return innermost_call_is_retried and not retries_errors(storm.call)
 
 
 def _consequence(hit: Hit, overload: Overload | None, *, is_endless: bool) -> str:
@@ -386,8 +446,9 @@ def _consequence(hit: Hit, overload: Overload | None, *, is_endless: bool) -> st
         return f"When {when}, it receives {calls_text} for each original request"
     outcome = "can't recover" if hit.verdict == "trapped" else "recovers only by chance"
     wait = "forever" if overload.longest_wait == math.inf else f"up to {show(overload.longest_wait, 's')}"
+    or_more = " or more" if is_endless else ""
     return (
-        f"In a retry storm, '{target}' receives requests at {show(overload.demand, '/s')}{' or more' * is_endless} "
+        f"In a retry storm, '{target}' receives requests at {show(overload.demand, '/s')}{or_more} "
         f"but can serve only {show(overload.capacity, '/s')}. "
         f"Requests wait {wait} and callers time out after {show(overload.timeout, 's')}, so '{target}' {outcome}"
     )
@@ -406,22 +467,26 @@ def _overload_evidence(overload: Overload) -> tuple[Evidence, ...]:
 def _clears(call: Call, hit: Hit, overload: Overload | None, amplification: Amplification) -> Iterator[Clear]:
     """Yield a lower `retries.attempts` for this call, if that change alone clears the finding."""
     current = attempts(call)
-    factor = amplification.own(call) if call is hit.storm.call else amplification.relayed(call)
+    factor = _attempts_in_storm(call, hit.storm, amplification)
     if not isinstance(current, Known) or factor != current.value:
-        return
+        return  # `attempts` alone doesn't decide this call's factor
+
+    rounding_error = 1e-9
     other_factors = hit.storm.tries / factor
     if overload is None:
-        max_attempts = math.floor(MUCH / other_factors + 1e-9)
+        # Without an overload, the finding only needs the total to drop to `MUCH` attempts per request.
+        max_attempts = math.floor(MUCH / other_factors + rounding_error)
     elif overload.tries == hit.storm.tries:
-        max_attempts = math.ceil(overload.capacity / overload.load / other_factors - 1e-9) - 1
+        attempts_at_capacity = overload.capacity / overload.load / other_factors
+        max_attempts = math.ceil(attempts_at_capacity - rounding_error) - 1
     else:
-        return
+        return  # the overload doesn't follow from this storm's attempts alone
     if 1 <= max_attempts < current.value:
         yield Clear("retries.attempts", max_attempts, str(max_attempts), SEVERITY[hit.verdict])
 
 
 def _has_no_budget(sender: Call | Flow) -> bool:
-    """Return whether the call is retried at run time, or the flow by its sender, without a retry budget."""
+    """Return whether a call that is retried at run time, or a flow with unusually many attempts, has no budget."""
     is_repeated = (
         is_retried_at_run_time(sender) if isinstance(sender, Call) else _attempts_of_flow(sender) > USUAL_ATTEMPTS
     )
@@ -434,7 +499,8 @@ def _attempts_of_flow(flow: Flow) -> float:
     if policy is None or policy.attempts is None:
         return 1.0
     attempt_count = math.inf if policy.attempts == "unlimited" else float(policy.attempts)
-    return attempt_count * math.prod(layer.attempts for layer in policy.layers or () if layer.budget in (None, "none"))
+    unbudgeted_layers = [layer for layer in policy.layers or () if layer.budget in (None, "none")]
+    return attempt_count * math.prod(layer.attempts for layer in unbudgeted_layers)
 
 
 def _flow_findings(flow: Flow) -> Iterator[Finding]:
@@ -445,6 +511,7 @@ def _flow_findings(flow: Flow) -> Iterator[Finding]:
     is_quick = backoff == "none" or 0 < wait < 1
     if flow.entry is None or backoff == "exponential" or wait >= LONG_WAIT:
         return
+    # The sender may be a webhook provider, which spreads this many attempts over days.
     if not is_quick and attempt_count <= WEBHOOK_ATTEMPTS:
         return
     times = "indefinitely" if attempt_count == math.inf else f"up to {show(attempt_count, 'times')}"
@@ -526,11 +593,13 @@ def no_retry_budget(call: Call | Flow, analyses: Analyses) -> Iterator[Finding]:
         yield from _flow_findings(call)
         return
     need(call, attempts(call))
+    # PRM082 reports unlimited retries, and a client that reconnects with backoff and jitter needs no budget.
     if _is_endless(call, analyses) or reconnects_calmly(call):
         raise NotApplicable
     storms = [storm for storm in analyses.amplification.through(call) if storm.tries > MUCH]
     if not storms:
         return
+
     attempt_count = analyses.amplification.most_through(call)
     is_endless = any(_has_no_end(storm, analyses.amplification) for storm in storms)
     attempts_text = "an unlimited number of attempts" if is_endless else show(attempt_count, "attempts")

@@ -248,10 +248,13 @@ def bloom_filter_undersized(system: System, analyses: Analyses) -> Iterator[Find
             bits = 8 * spec.memory
         if spec.kind not in (None, "bloom") or not keys or not bits or spec.false_positives is None:
             continue
+
+        # These are the standard Bloom filter formulas. The best number of hash functions is ln 2 x bits per key.
         hashes = spec.hashes or max(1, round(bits / keys * math.log(2)))
         false_positives = (1 - math.exp(-hashes * keys / bits)) ** hashes
         if false_positives <= spec.false_positives * _ROUNDING:
             continue
+
         needed_bits = (
             math.ceil(-keys * math.log(spec.false_positives) / math.log(2) ** 2) if spec.false_positives else 0
         )

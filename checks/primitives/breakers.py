@@ -34,6 +34,7 @@ from archlint.plugin import (
     Known,
     NotApplicable,
     Related,
+    Remedy,
     Service,
     Severity,
     Trait,
@@ -162,11 +163,12 @@ def no_circuit_breaker(call: Call, analyses: Analyses) -> Iterator[Finding]:
 def _shows_harm(call: Call, analyses: Analyses) -> bool:
     """Return whether waiting ties up all workers, has no timeout, or affects a critical service or a strict SLO."""
     if _is_essential_own_call(call):
-        return False
+        return False  # every request needs this call, so a breaker only makes them fail sooner
     if _holds_all_workers(call, analyses) or not call.has_timeout or is_critical(call.caller):
         return True
     slo = _strictest_availability(call, analyses)
-    return slo is not None and not exceeds(BEYOND_ONE_PROVIDER, slo.value)
+    four_nines = BEYOND_ONE_PROVIDER
+    return slo is not None and not exceeds(four_nines, slo.value)
 
 
 def _is_essential_own_call(call: Call) -> bool:
@@ -285,6 +287,7 @@ def breaker_cannot_trip(call: Call, analyses: Analyses) -> Iterator[Finding]:
     min_calls = need(call, "circuit_breaker.min_calls")
     if not min_calls:
         return
+
     rate_per_breaker = calls_a_breaker(call, analyses.capacity)
     if isinstance(rate_per_breaker, Unknown) and can_trip(call, analyses.capacity) is False:
         rate_per_breaker = Known(most_calls(call, analyses.capacity))  # too few, also with the fewest instances
@@ -293,8 +296,15 @@ def breaker_cannot_trip(call: Call, analyses: Analyses) -> Iterator[Finding]:
     calls_in_window = rate * window
     if not exceeds(min_calls, calls_in_window):
         return
+
     lower_min_calls = at_most(calls_in_window)
-    longer_window = at_least(min_calls / rate, "s") if rate else None
+    clears = [Clear("circuit_breaker.min_calls", lower_min_calls.value, lower_min_calls.text, severity)]
+    lower_threshold = "Set `min_calls` to " + edit("circuit_breaker.min_calls", lower_min_calls.text) + " or less"
+    widen_window: Remedy = ""
+    if rate:
+        longer_window = at_least(min_calls / rate, "s")
+        clears.append(Clear("circuit_breaker.window", longer_window.value, longer_window.text, severity))
+        widen_window = "Set `window` to " + edit("circuit_breaker.window", longer_window.text) + " or more"
     yield Finding(
         at=call,
         field="circuit_breaker.min_calls",
@@ -312,20 +322,8 @@ def breaker_cannot_trip(call: Call, analyses: Analyses) -> Iterator[Finding]:
             Evidence("calls needed", min_calls),
         ),
         formula="calls in the window = call rate per instance (including retries) x window",
-        clears=(
-            Clear("circuit_breaker.min_calls", lower_min_calls.value, lower_min_calls.text, severity),
-            *(
-                (Clear("circuit_breaker.window", longer_window.value, longer_window.text, severity),)
-                if longer_window is not None
-                else ()
-            ),
-        ),
-        remedy=either(
-            "Set `min_calls` to " + edit("circuit_breaker.min_calls", lower_min_calls.text) + " or less",
-            "Set `window` to " + edit("circuit_breaker.window", longer_window.text) + " or more"
-            if longer_window
-            else "",
-        ),
+        clears=tuple(clears),
+        remedy=either(lower_threshold, widen_window),
         key="calls" if breaker.per is None else str(breaker.per),
     )
 
@@ -375,14 +373,17 @@ def _strictest_availability(call: Call, analyses: Analyses) -> Promise | None:
     slo = analyses.objectives.availability(call.caller)
     if slo is None:
         return None
-    is_made = request_makes(call, slo.flow)  # None if unknown
+    # The caller's strictest flow counts if it makes the call, or if that is unknown and the call names no flows.
+    is_made = request_makes(call, slo.flow)
     if is_made or (is_made is None and not causes_of(call).flows):
         return slo
-    flows = causes_of(call).flows or flows_making(call)
-    goals = ((stated(analyses.promises.objective(flow), "availability"), flow) for flow in flows)
-    return max(
-        (Promise(goal, flow) for goal, flow in goals if goal), key=lambda candidate: candidate.value, default=None
-    )
+
+    candidates = []
+    for flow in causes_of(call).flows or flows_making(call):
+        availability = stated(analyses.promises.objective(flow), "availability")
+        if availability:
+            candidates.append(Promise(availability, flow))
+    return max(candidates, key=lambda candidate: candidate.value, default=None)
 
 
 @check(
@@ -437,7 +438,10 @@ def breaker_without_fallback(call: Call, analyses: Analyses) -> Iterator[Finding
         flows: {buy: {entry: checkout, slo: {availability: 99.99%, window: 30d}}}
     """
     objective = _strictest_availability(call, analyses)
-    slo_or_sla = objective or (None if restriction_of(call) else analyses.objectives.contract(call.caller))
+    slo_or_sla = objective
+    # The caller's SLA covers all its requests, so it doesn't apply to a call that only some flows make.
+    if not objective and not restriction_of(call):
+        slo_or_sla = analyses.objectives.contract(call.caller)
     window = None if slo_or_sla is None else window_of(slo_or_sla.flow)
     if slo_or_sla is None or window is None:
         raise NotApplicable

@@ -102,34 +102,37 @@ def shared_pool_across_dependencies(call: Call, analyses: Analyses) -> Iterator[
     others = [other for other in sharing_pool(call) if other.targets != call.targets]
     if not others:
         raise NotApplicable
-    sized = next((sharer for sharer in (call, *others) if stated(sharer.spec, "pool.size") is not None), call)
+    call_with_pool_size = next(
+        (sharer for sharer in (call, *others) if stated(sharer.spec, "pool.size") is not None), call
+    )
     spec = call.spec
-    size = connections_of_one(call, need(sized, "pool.size"))
+    size = connections_of_one(call, need(call_with_pool_size, "pool.size"))
+    # A bulkhead smaller than the pool, or a circuit breaker that may trip, keeps connections free.
     if limits_calls(call, below=size) or can_trip(call, analyses.capacity) is not False:
         return
-    rate, longest_wait, count = need(
+    rate, longest_wait, instances = need(
         call,
         analyses.load.of_call(call),
         time_waited(call, analyses.retries),
         analyses.capacity.most_at_peak(call.caller),
     )
-    if longest_wait == math.inf or not count:
+    if longest_wait == math.inf or not instances:
         raise NotApplicable  # no-timeout reports the cause
-    waiting = requests_making(call, rate) / count * longest_wait
-    if not exceeds(waiting, size):
+    connections_held = requests_making(call, rate) / instances * longest_wait
+    if not exceeds(connections_held, size):
         return
     yield Finding(
         at=call,
         field="pool.name",
         message=(
             f"When {name_targets(call)} is slow, it ties up {show_all(size, 'connections')} in each instance's "
-            f"'{given(spec.pool).name}' pool ({show(requests_making(call, rate) / count, '/s')} "
+            f"'{given(spec.pool).name}' pool ({show(requests_making(call, rate) / instances, '/s')} "
             f"x {show(longest_wait, 's')}), leaving none for calls to {name_targets(others[0])}"
         ),
         summary=f"a slow {name_targets(call)} blocks calls to {name_targets(others[0])}",
-        exposure=waiting / size if size else None,
+        exposure=connections_held / size if size else None,
         evidence=(
-            Evidence("calls of one instance", requests_making(call, rate) / count, "/s"),
+            Evidence("calls of one instance", requests_making(call, rate) / instances, "/s"),
             Evidence("longest wait", longest_wait, "s"),
             Evidence("connections", size),
         ),

@@ -115,6 +115,7 @@ def cache_without_invalidation_or_ttl(cache: Cache, analyses: Analyses) -> Itera
         return
     if is_kept_fresh(cache):
         return
+
     source_changes = cache.backed_by is not None and bool(
         writes_to(cache.backed_by) or stated(cache.backed_by.spec, "load.writes")
     )
@@ -128,13 +129,18 @@ def cache_without_invalidation_or_ttl(cache: Cache, analyses: Analyses) -> Itera
         if unstated
         else "has no TTL or invalidation, so entries stay cached after the source data changes"
     )
+    is_question = False
+    if unstated:
+        # Entries that are declared never to expire certainly go stale if their source changes and nobody updates them.
+        is_certainly_stale = spec.ttl is not None and source_changes and not writes_to(cache)
+        is_question = not is_certainly_stale
     yield Finding(
         at=cache,
         field="ttl",
         message=f"'{cache.label}' {problem}",
         summary=f"'{cache.label}' may serve stale data forever",
         unstated=unstated,
-        question=bool(unstated) and not (spec.ttl is not None and source_changes and not writes_to(cache)),
+        question=is_question,
         remedy=either(
             "Set the TTL to the longest time users can tolerate stale data, such as " + quoted_edit("ttl: 5m"),
             "Invalidate entries when their data changes (" + quoted_edit("invalidation: explicit") + ")",
@@ -211,26 +217,42 @@ def cold_cache_overloads_store(cache: Cache, analyses: Analyses) -> Iterator[Fin
         datastores:
           prices-db: {load: {reads: 100/s}, capacity: {reads: 3000/s}}
     """
-    arriving = reads_of(cache, analyses.load)
-    store = serving_misses(cache, arriving, analyses.capacity)
+    cache_reads = reads_of(cache, analyses.load)
+    store = serving_misses(cache, cache_reads, analyses.capacity)
     if store is None:
         raise NotApplicable
     pool_findings = list(full_pools(cache, analyses))
     yield from pool_findings
+
     # If known, the value is (the field that limits reads, reads per second).
-    bound = read_limit(store, analyses.capacity)
-    if pool_findings and not isinstance(bound, Known):
+    store_limit = read_limit(store, analyses.capacity)
+    if pool_findings and not isinstance(store_limit, Known):
         return
-    if bound is None:
+    if store_limit is None:
         raise NotApplicable
-    if isinstance(bound, Known) and keeps_serving(cache, store, bound.value[1]):
-        return
+    if isinstance(store_limit, Known):
+        _, max_reads = store_limit.value
+        if keeps_serving(cache, store, max_reads):
+            return
+
     is_throttled = (refuses_excess(store) and not isinstance(store, External)) or readers_hold_back(cache, store)
-    if cache.spec.hit_ratio is None and isinstance(arriving, Known) and isinstance(bound, Known) and not is_throttled:
-        yield from _findings_without_hit_ratio(cache, store, *bound.value, arriving.value, analyses)
-    if isinstance(bound, Unknown) and isinstance(arriving, Known) and not is_throttled:
-        yield from _findings_without_capacity(cache, store, analyses)
-    _, _, (field, capacity) = need(cache, arriving, "hit_ratio", bound)
+    # With the hit ratio or the capacity missing, report what is known. `need` then asks for the missing value.
+    if isinstance(cache_reads, Known) and not is_throttled:
+        if isinstance(store_limit, Unknown):
+            yield from _findings_without_capacity(cache, store, analyses)
+        elif cache.spec.hit_ratio is None:
+            yield from _findings_without_hit_ratio(cache, store, *store_limit.value, cache_reads.value, analyses)
+    _, _, (field, capacity) = need(cache, cache_reads, "hit_ratio", store_limit)
+    yield from _entry_loss_findings(cache, store, field, capacity, analyses, is_throttled=is_throttled)
+
+
+def _entry_loss_findings(
+    cache: Cache, store: Component, field: str, capacity: float, analyses: Analyses, *, is_throttled: bool
+) -> Iterator[Finding]:
+    """Yield a finding for the most certain loss of cache entries that takes the store's reads above `capacity`.
+
+    `field` sets that capacity. If the misses are throttled, a full flush isn't considered.
+    """
     reads = given(cold_reads(cache, analyses.capacity))
     warm_reads = reads.warm
     hits = reads.hits
@@ -318,8 +340,11 @@ def _overload_finding(
     keys = cache.spec.keys
     entries = "all cache entries" if loss.share == 1 else f"{show(loss.share, 'fraction')} of cache entries"
     is_certain = loss.certain or loss.event == FLUSH
-    warming = max(keys * loss.share / capacity if keys and capacity else 0.0, cache.spec.warmup or 0.0)
+
+    time_to_reload_keys = keys * loss.share / capacity if keys and capacity else 0.0
+    warming = max(time_to_reload_keys, cache.spec.warmup or 0.0)
     refill = f". Warming the cache takes at least {show(warming, 's')}" if warming else ""
+
     is_brief = cache.spec.warmup is not None and _is_brief_overload(reads, capacity, warming)
     if is_brief:
         severity = INFO
@@ -352,19 +377,20 @@ def _overload_finding(
     )
 
 
-def _is_brief_overload(reads: float, capacity: float, warming: float) -> bool:
+def _is_brief_overload(reads: float, capacity: float, warming_seconds: float) -> bool:
     """Return whether the store serves its backlog within a second. The excess falls evenly while the cache warms."""
-    return (reads - capacity) * warming / 2 <= capacity
+    backlog = (reads - capacity) * warming_seconds / 2
+    return backlog <= capacity
 
 
-def _clears(field: str, loss: EntryLoss, reads: float, flushed: float) -> Iterator[Clear]:
+def _clears(field: str, loss: EntryLoss, reads_after_loss: float, reads_after_flush: float) -> Iterator[Clear]:
     """Yield the values of `capacity.reads` that clear the finding.
 
     Capacity for the loss clears the error. Capacity for a full flush also clears the warning.
     """
     if field != "capacity.reads":
         return
-    amounts = {ERROR: reads, WARNING: flushed} if loss.is_usual else {WARNING: flushed}
+    amounts = {ERROR: reads_after_loss, WARNING: reads_after_flush} if loss.is_usual else {WARNING: reads_after_flush}
     for severity, amount in amounts.items():
         needed = math.ceil(amount - 1e-9)
         yield Clear(field, needed, f"{needed}/s", severity)

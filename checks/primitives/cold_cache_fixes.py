@@ -16,7 +16,7 @@ from archlint.checks.fixes.bulkhead_sizes import places_for_bursts
 from archlint.checks.fixes.replica_counts import edit_instances
 from archlint.fix import manual_step, quoted_item
 from archlint.phrases import listed, listed_names
-from archlint.plugin import Cache, Component, External, Known, Remedy, Service, edit, either, show, stated
+from archlint.plugin import Cache, Call, Component, External, Known, Remedy, Service, edit, either, show, stated
 from archlint.system.naming import name_element
 
 _USUAL_READ_TIME = 0.01
@@ -36,15 +36,25 @@ def cold_cache_remedy(cache: Cache, store: Component, capacity: float, cold_read
         names = listed([name_element(call) for call in calls], most=_MAX_NAMED)
         bulkhead = _bulkhead([call.caller for call in calls], store, capacity, analyses)
         return either(f"{limit} (" + quoted_on_each(bulkhead, calls) + f" on {names})", more_capacity)
+    # No declared call carries the misses, so the bulkhead needs a new one.
     reads = [call for call in calls_to(cache) if call.may_read and isinstance(call.caller, Service)]
     if not reads or store is not cache.backed_by or cache.spec.hit_ratio is None:
         return either(more_capacity)
-    readers = list(dict.fromkeys(call.caller for call in reads))
-    misses = show(1 - cache.spec.hit_ratio, "fraction")
-    call = f"{{to: {store.name}, access: read, share: {misses}, {_bulkhead(readers, store, capacity, analyses)}}}"
+    addition = _advise_call_for_misses(reads, store, 1 - cache.spec.hit_ratio, capacity, analyses)
+    return either(f"{limit}. To declare this, add " + addition, more_capacity)
+
+
+def _advise_call_for_misses(
+    reads: list[Call], store: Component, miss_ratio: float, capacity: float, analyses: Analyses
+) -> Remedy:
+    """Return "<call> to the calls of <readers>", where the call sends cache misses to the store through a bulkhead."""
+    readers = list(dict.fromkeys(read.caller for read in reads))
+    share = show(miss_ratio, "fraction")
+    bulkhead = _bulkhead(readers, store, capacity, analyses)
+    call = f"{{to: {store.name}, access: read, share: {share}, {bulkhead}}}"
     names = listed_names((reader.label for reader in readers), most=_MAX_NAMED)
-    addition = with_edits_of(f"`{call}`", (quoted_item("calls", call, reader) for reader in readers))
-    return either(f"{limit}. To declare this, add " + addition + f" to the calls of {names}", more_capacity)
+    edits = (quoted_item("calls", call, reader) for reader in readers)
+    return with_edits_of(f"`{call}`", edits) + f" to the calls of {names}"
 
 
 def _edit_capacity(store: Component, capacity: float, needed: float) -> Remedy:
@@ -65,8 +75,9 @@ def _bulkhead(readers: Sequence[Component], store: Component, capacity: float, a
     """Return a `bulkhead` field sized so that all reader instances together use about the store's capacity."""
     counts = (analyses.capacity.most_at_peak(reader) for reader in dict.fromkeys(readers))
     instances = sum(max(1, count.value) if isinstance(count, Known) else 1 for count in counts)
-    busy = capacity / instances * (usual_time(store) or _USUAL_READ_TIME)
+    mean_reads_in_flight = capacity / instances * (usual_time(store) or _USUAL_READ_TIME)
     workers = min(stated(reader.spec, "capacity.concurrency") or math.inf for reader in readers)
     # A bulkhead that is as large as the worker count limits nothing.
-    size = max(1, min(places_for_bursts(busy), FEW * workers))
+    tolerated_workers = FEW * workers
+    size = max(1, min(places_for_bursts(mean_reads_in_flight), tolerated_workers))
     return f"bulkhead: {{max_concurrent: {int(size)}}}"

@@ -17,6 +17,7 @@ def full_pools(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
         return
     seen: set[Call] = set()
     is_throttled = readers_hold_back(cache, given(cache.backed_by))
+    # Certain losses come first, then failures before a flush, then the largest.
     losses = sorted(entry_losses(cache), key=lambda loss: (loss.certain, loss.event != FLUSH, loss.share), reverse=True)
     for loss in losses:
         if is_throttled and loss.event == FLUSH:

@@ -54,12 +54,13 @@ def _election_timeout(store: Component, analyses: Analyses) -> float | None:
     timeout = stated(store.spec, "consensus.election_timeout")
     if timeout is not None:
         return float(timeout)
+    millisecond = 1e-3
     if runs(store, "zookeeper"):
         tick = analyses.measures.setting(store, "tickTime", "ZOO_TICK_TIME")
         sync_limit = analyses.measures.setting(store, "syncLimit", "ZOO_SYNC_LIMIT")
         if not tick or not sync_limit:
             return None
-        tick_seconds = time(tick.value, 1e-3) or 0
+        tick_seconds = time(tick.value, unit=millisecond) or 0
         tick_count = time(sync_limit.value) or 0
         return tick_seconds * tick_count or None
     if not runs(store, "etcd"):
@@ -67,7 +68,7 @@ def _election_timeout(store: Component, analyses: Analyses) -> float | None:
     configured = analyses.measures.setting(store, _ELECTION)
     etcd_default = default(store, _ELECTION, analyses)
     if configured is not None:
-        return time(configured.value, 1e-3)
+        return time(configured.value, unit=millisecond)
     return float(etcd_default.value) if isinstance(etcd_default, Known) else None
 
 
@@ -345,22 +346,25 @@ def order_claimed_not_provided(topic: Topic, analyses: Analyses) -> Iterator[Fin
         raise NotApplicable
     has_single_consumer = len(topic.consumers) < 2 and has_one_consumer(topic, unstated=True)
     capability: Capability = "TotalOrder" if ordering == "total" else "PerKeyOrder"
-    first_gap = missing(topic, capability, "messages", analyses, *clients_of(topic), alone=has_single_consumer)
+    # Find out whether the broker's technology breaks this ordering, by design, by default or by a setting.
+    technology_gap = missing(topic, capability, "messages", analyses, *clients_of(topic), alone=has_single_consumer)
     if ordering == "total" and partitions is not None and partitions > 1:
         yield _broken_order_finding(
             topic, f"messages are only ordered within each of its {partitions} partitions", "partitions"
         )
     elif ordering == "per-key" and is_spread_at_random(topic):
         yield _broken_order_finding(topic, "messages have no key to order them by (`key: none`)", "key")
-    elif first_gap is not None and first_gap.said is None:
-        yield _technology_order_finding(topic, first_gap)
-    if first_gap is not None:
-        yield from (_technology_order_finding(topic, gap) for gap in first_gap.declared)
+    elif technology_gap is not None and technology_gap.said is None:  # no declared setting causes it
+        yield _technology_order_finding(topic, technology_gap)
+    if technology_gap is not None:
+        yield from (_technology_order_finding(topic, gap) for gap in technology_gap.declared)
 
 
 def _technology_order_finding(topic: Topic, gap: Missing) -> Finding:
+    """Return the finding for a topic whose technology doesn't keep the declared order, for the reason in `gap`."""
     cause_text = f" ({gap.cause})" if gap.cause else ""
-    finding = _broken_order_finding(topic, f"in {gap.technology}, {gap.otherwise}{cause_text}", "", gap)
+    consequence = gap.otherwise
+    finding = _broken_order_finding(topic, f"in {gap.technology}, {consequence}{cause_text}", field="", gap=gap)
     assumes = f"the default ordering behaviour of {gap.technology}" if gap.is_default else ""
     return replace(finding, assumes=assumes, traits=default_trait_if(gap.is_default))
 

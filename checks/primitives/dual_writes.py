@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.lost_messages import cause_that_needs
 from archlint.analysis.primitives.commits import can_commit_together, has_transactions
@@ -194,6 +196,7 @@ def _two_store_findings(call: Call) -> Iterator[Finding]:
     earlier_writes = writes_before(call, writes)
     if not earlier_writes:
         return
+
     service = call.caller.label
     store = reached_by(call)[0].label
     other_stores = [reached_by(other)[0].label for other in earlier_writes]
@@ -205,22 +208,12 @@ def _two_store_findings(call: Call) -> Iterator[Finding]:
         if pattern is None
         else f"and nothing shows that its `{pattern}` pattern covers these writes"
     )
-    is_conditional = "compare-and-set" in (call.spec.idempotency, writes[-1].spec.idempotency)
-    are_derived = all(behaves(reached_by(write)[0], "holds-derived-data") for write in (call, *earlier_writes))
-    is_mild = is_conditional or (are_derived and not must_be_kept(call.caller))
-    # The earlier writes may just record an idempotency key, unless this write has its own key and needs no such record.
-    follows_key_write = call.spec.idempotency in (None, NONE) and all(map(may_keep_only_keys, earlier_writes))
-    keys_assumption = (
-        f"only idempotency keys are stored in {listed_names(other_stores)}. If records are too, set `backup` there"
-    )
-    assumed_harm = () if is_mild else assume_data_matters(reached_by(call)[0])
+    severity, assumptions = _grade_two_store_write(call, earlier_writes, last_write=writes[-1])
     from_log = f"Move this write out of the request, into a consumer that updates '{store}' from {change_log}"
     yield Finding(
         at=call,
-        severity=INFO if is_mild or follows_key_write else WARNING,
-        also_assumes=(keys_assumption,)
-        if follows_key_write
-        else (*_assumed_apart([call, *earlier_writes]), *assumed_harm),
+        severity=severity,
+        also_assumes=assumptions,
         message=(
             f"'{service}' writes to {all_stores} in one request, {problem}. "
             "A crash in between leaves the data out of sync"
@@ -239,6 +232,25 @@ def _two_store_findings(call: Call) -> Iterator[Finding]:
     )
 
 
+def _grade_two_store_write(
+    call: Call, earlier_writes: Sequence[Call], last_write: Call
+) -> tuple[Severity, tuple[str, ...]]:
+    """Return the severity of a write that isn't coordinated with the earlier ones, and what that severity assumes."""
+    is_conditional = "compare-and-set" in (call.spec.idempotency, last_write.spec.idempotency)
+    are_derived = all(behaves(reached_by(write)[0], "holds-derived-data") for write in (call, *earlier_writes))
+    is_mild = is_conditional or (are_derived and not must_be_kept(call.caller))
+
+    # The earlier writes may just record an idempotency key, unless this write has its own key and needs no such record.
+    if call.spec.idempotency in (None, NONE) and all(map(may_keep_only_keys, earlier_writes)):
+        key_stores = listed_names([reached_by(write)[0].label for write in earlier_writes])
+        return INFO, (f"only idempotency keys are stored in {key_stores}. If records are too, set `backup` there",)
+
+    separate_commits = _assumed_apart([call, *earlier_writes])
+    if is_mild:
+        return INFO, separate_commits
+    return WARNING, (*separate_commits, *assume_data_matters(reached_by(call)[0]))
+
+
 def _dual_write_summary(targets: str) -> str:
     """Return the summary of a dual write. The names in `targets` are already quoted."""
     return f"a crash can leave {targets} out of sync"
@@ -254,8 +266,9 @@ def _assumed_apart(writes: list[Call]) -> tuple[str, ...]:
 def _only_refreshes(topic: Topic | None) -> bool:
     """Return whether the topic's consumers only write to caches whose entries expire, so a lost message is harmless."""
     consumes = [] if topic is None else topic.consumers
-    if not all(calls_of_message(consume) and not publishes_of_message(consume) for consume in consumes):
-        return False
+    for consume in consumes:
+        if not calls_of_message(consume) or publishes_of_message(consume):
+            return False  # its effect is unknown, or goes beyond a cache
     written: list[Component] = []
     for consume in consumes:
         for call in calls_of_message(consume):
@@ -282,10 +295,14 @@ def _is_replayed(write: Call, publish: Publish) -> bool:
         return False
     downstream_keys = () if must_be_kept(publish.publisher, publish.topic) else keys_of_consumers(publish.topic)
     safe_dedupe_keys = (None, NONE, *downstream_keys)
-    return all(
-        spec.commit == "after-work" and spec.max_deliveries != 1 and stated(spec, "dedupe.by") in safe_dedupe_keys
-        for spec in consumes
-    )
+    for spec in consumes:
+        is_redelivered = spec.commit == "after-work" and spec.max_deliveries != 1
+        if not is_redelivered:
+            return False
+        skips_redelivery = stated(spec, "dedupe.by") not in safe_dedupe_keys
+        if skips_redelivery:
+            return False
+    return True
 
 
 def _indirect_write_findings(publish: Publish) -> Iterator[Finding]:
@@ -314,9 +331,12 @@ def _indirect_write_findings(publish: Publish) -> Iterator[Finding]:
 
 def _needs_guarantee(publish: Publish) -> bool:
     """Return whether the system, or a flow that makes this publish, requires a guarantee or is `transactional`."""
-    flows = (flow for flow in publish.system.flows.values() if flow.spec.requires or flow.spec.transactional)
-    publishing_flows = (flow for flow in flows if request_makes(publish, flow) is not False)
-    return bool(publish.system.spec.requires) or publish.publisher in shared_graph().needed_by(publishing_flows)
+    if publish.system.spec.requires:
+        return True
+    strict_flows = (flow for flow in publish.system.flows.values() if flow.spec.requires or flow.spec.transactional)
+    # `request_makes` returns None if it is unknown, and such a flow may publish too.
+    publishing_flows = (flow for flow in strict_flows if request_makes(publish, flow) is not False)
+    return publish.publisher in shared_graph().needed_by(publishing_flows)
 
 
 def _publish_remedy(publish: Publish, stores: list[Component], severity: Severity) -> Remedy:
@@ -347,17 +367,55 @@ def _write_and_publish_findings(publish: Publish, analyses: Analyses) -> Iterato
     """Yield a finding if a service writes to a database and publishes directly, so a crash can lose one of the two."""
     if is_relay(publish):
         raise NotApplicable
-    pairs = writes_with(publish)
-    writes = [(call, together) for call, together in pairs if call.writes and not is_redone(call)]
+    possible_writes = writes_with(publish)
+    # A write that the next delivery of a message safely repeats can't be left half done.
+    writes = [
+        (call, is_in_same_request)
+        for call, is_in_same_request in possible_writes
+        if call.writes and not is_redone(call)
+    ]
     if not writes:
-        if any(call.access is None for call, _ in pairs):
+        if any(call.access is None for call, _ in possible_writes):
             raise Unknown("calls.*.access", *(() if publish.spec.via else ("via",)))
-        if not pairs:
+        if not possible_writes:
             yield from _indirect_write_findings(publish)
         return
-    unreconciled = [(call, together) for call, together in writes if not is_reconciled(publish, reached_by(call)[0])]
-    certain = any(together and not is_caused_by_messages(call) for call, together in unreconciled)
+
+    unreconciled = [
+        (call, is_in_same_request)
+        for call, is_in_same_request in writes
+        if not is_reconciled(publish, reached_by(call)[0])
+    ]
+    is_certain = any(
+        is_in_same_request and not is_caused_by_messages(call) for call, is_in_same_request in unreconciled
+    )
+
     stores = list(dict.fromkeys(reached_by(call)[0].label for call, _ in writes))
+    topic = publish.name
+    message = _write_and_publish_message(publish, stores)
+    if is_replayed := all(_is_replayed(call, publish) for call, _ in writes):
+        message += ". Redelivery completes both steps, unless the message is skipped as a duplicate"
+
+    may_be_lost = is_disposable(publish.topic, publish.publisher) or is_of_best_effort_flows(publish)
+    broker = topic if publish.topic is None else publish.topic.broker.label
+    is_mild = may_be_lost or is_replayed or not unreconciled
+    severity, assumptions = (INFO, ()) if is_mild else _grade_lost_message(publish, analyses, is_certain=is_certain)
+    yield Finding(
+        at=publish,
+        field="via",
+        severity=severity,
+        also_assumes=assumptions,
+        message=message,
+        summary=_dual_write_summary(listed_names([*stores, topic])),
+        unstated="" if publish.spec.via else "via",
+        related=tuple(Related(call, "this is the write", field="to") for call, _ in writes),
+        remedy=_publish_remedy(publish, [reached_by(call)[0] for call, _ in writes], severity),
+        shares=tuple(f"outbox of {reached_by(call)[0].label} for {broker}" for call, _ in writes),
+    )
+
+
+def _write_and_publish_message(publish: Publish, stores: list[str]) -> str:
+    """Return the message that a crash can separate the writes to `stores` from the publish."""
     service = publish.publisher.label
     topic = publish.name
     if publish.spec.via:
@@ -374,24 +432,7 @@ def _write_and_publish_findings(publish: Publish, analyses: Analyses) -> Iterato
         message += (
             f". This doesn't apply if '{service}' is a relay that marks messages as sent only after publishing them"
         )
-    if is_replayed := all(_is_replayed(call, publish) for call, _ in writes):
-        message += ". Redelivery completes both steps, unless the message is skipped as a duplicate"
-    may_be_lost = is_disposable(publish.topic, publish.publisher) or is_of_best_effort_flows(publish)
-    broker = topic if publish.topic is None else publish.topic.broker.label
-    is_mild = may_be_lost or is_replayed or not unreconciled
-    severity, assumptions = (INFO, ()) if is_mild else _grade_lost_message(publish, analyses, is_certain=certain)
-    yield Finding(
-        at=publish,
-        field="via",
-        severity=severity,
-        also_assumes=assumptions,
-        message=message,
-        summary=_dual_write_summary(listed_names([*stores, topic])),
-        unstated="" if publish.spec.via else "via",
-        related=tuple(Related(call, "this is the write", field="to") for call, _ in writes),
-        remedy=_publish_remedy(publish, [reached_by(call)[0] for call, _ in writes], severity),
-        shares=tuple(f"outbox of {reached_by(call)[0].label} for {broker}" for call, _ in writes),
-    )
+    return message
 
 
 def _grade_lost_message(publish: Publish, analyses: Analyses, *, is_certain: bool) -> tuple[Severity, tuple[str, ...]]:
@@ -413,12 +454,16 @@ def _early_commit_by_default(consume: Consume) -> LibraryDefault | None:
     if consume.spec.commit == "after-work" or consume.topic is None or consume.topic.spec.delivery is not None:
         return None
     layers = consume.system.document.layers
-    if layers is not None and not layers.is_written:
+    is_only_imported = layers is not None and not layers.is_written
+    if is_only_imported:
         return None  # a task can override its worker's default in code that no importer reads
     library_default = worker_default(consume.consumer, "commit")
     if library_default is None or library_default.default.value != "before-work":
         return None
-    return library_default if library_default.setting is None or flag(library_default.setting.value) is False else None
+    late_commit_setting = library_default.setting
+    if late_commit_setting is None or flag(late_commit_setting.value) is False:
+        return library_default
+    return None
 
 
 @check(
@@ -499,12 +544,14 @@ def commit_before_work(consume: Consume, analyses: Analyses) -> Iterator[Finding
 
 
 def _lost_job_finding(consume: Consume, early: LibraryDefault, analyses: Analyses) -> Finding:
+    """Return the finding for a job library that removes a job before running it, by the default `early`."""
     name = consume.consumer.label
     library = early.technology.name
     key = early.default.key
-    is_harmful = must_be_kept(consume.consumer, consume.topic) and not is_disposable(consume.topic, consume.consumer)
-    is_stated = consume.spec.commit is not None or early.setting is not None
-    is_harmful = is_harmful or (is_stated and cause_that_needs(consume, analyses) is not None)
+    jobs_matter = must_be_kept(consume.consumer, consume.topic) and not is_disposable(consume.topic, consume.consumer)
+    # An important flow that needs the jobs counts only if the early commit is declared, not just assumed.
+    is_declared = consume.spec.commit is not None or early.setting is not None
+    is_harmful = jobs_matter or (is_declared and cause_that_needs(consume, analyses) is not None)
     is_default = not early.setting and not consume.spec.commit
     return Finding(
         at=consume,

@@ -82,7 +82,7 @@ _KEEP_THE_PROVIDER = (
 )
 _RESEND_NOUNS: dict[type[Resend], str] = {Retry: "retries", Hedge: "hedging", Restart: "restarts"}
 _FAILURE_NOUNS = {"timeout": "timeout", "5xx": "5xx response", "reset": "connection reset", "conflict": "conflict"}
-_OF_A_WRITE_BEHIND = (
+_GAPS_OF_DOWNSTREAM_WRITE = (
     gaps.UNSAFE_WRITE_BEHIND,
     gaps.KEY_NOT_SAVED,
     gaps.GUARD_IN_SEVERAL_STORES,
@@ -115,6 +115,7 @@ def describe(duplicate: Duplicate) -> Finding:
 
 
 def _traits_of_writes(duplicate: Duplicate) -> tuple[Trait, ...]:
+    """Return the duplicate-write trait if a write is repeated, and is worse than a repeated notification."""
     has_write = isinstance(duplicate, RepeatedCall) or bool(duplicate.writes)
     return (Trait.DUPLICATE_WRITE,) if has_write and duplicate.harm > Harm.NOTICE else ()
 
@@ -130,13 +131,20 @@ def _traits_of_harm(duplicate: Duplicate) -> tuple[Trait, ...]:
 
 
 def _may_do_no_harm(write: Call) -> bool:
+    """Return whether the write goes to a provider for which neither key support nor a duplicate's harm is known."""
     return _is_provider_without_known_key(write) and harm_of_call(write) is Harm.UNKNOWN
 
 
 def _assumed_cause_of_write(duplicate: Duplicate) -> tuple[str, ...]:
-    """Return the assumption that the call triggers its target's unsafe write, if that might be for messages only."""
+    """Return the assumption that the repeated call leads to a non-idempotent write in the service behind it.
+
+    It is needed if that service handles both requests and messages, and doesn't say which of them cause the write.
+    """
     write = unsafe_write_behind(duplicate.at) if isinstance(duplicate, RepeatedCall) else None
-    if write is None or restriction_of(write) or not write.caller.consumes or not write.caller.incoming_calls:
+    if write is None or restriction_of(write):
+        return ()
+    handles_both = write.caller.consumes and write.caller.incoming_calls
+    if not handles_both:
         return ()
     service = write.caller.label
     return (
@@ -161,10 +169,14 @@ def _assumptions(duplicate: Duplicate) -> tuple[str, ...]:
 
 
 def _unstated_protections(duplicate: Duplicate) -> tuple[str, ...]:
-    """Return the assumption that a nearby keyed write doesn't protect this one, and how to declare that it does."""
+    """Return the assumption that another, idempotent write doesn't protect this one, or () if there is none.
+
+    It would protect it by sharing its transaction, or as a guard: the caller stops when that write reports a duplicate
+    key. The text says how to declare either.
+    """
     writes = duplicate.writes if isinstance(duplicate, RepeatedMessage) else (duplicate.at,)
     if not writes or duplicate.coverage is Coverage.INSUFFICIENT:
-        return ()
+        return ()  # nothing to protect, or a declared protection is known to fall short
     write = writes[0]
     if keyed := keyed_write_nearby(write):
         return (
@@ -181,12 +193,16 @@ def _unstated_protections(duplicate: Duplicate) -> tuple[str, ...]:
     )
 
 
-def _shared_fix(call: Call) -> str:
+def _merge_key(call: Call) -> str:
     """Return the key that merges all duplicates at one target into one finding."""
     return f"idempotency of {call.called}"
 
 
 def _repeated_call_finding(duplicate: RepeatedCall) -> Finding:
+    """Return the finding for a repeated write, worded for whatever repeats it.
+
+    A `shortfall` is the reason why a declared protection doesn't work. Its fix replaces the general one.
+    """
     call = duplicate.at
     shortfall = duplicate.shortfall
     match duplicate.cause:
@@ -200,22 +216,22 @@ def _repeated_call_finding(duplicate: RepeatedCall) -> Finding:
             finding = _conflict_finding(call, conflict)
         case ResentRequest() as request:
             finding = replace(
-                _resent_request_finding(call, request, shortfall), harm=_rank_of_outside_repeat(duplicate)
+                _resent_request_finding(call, request, shortfall), harm=_lower_harm_if_internal(duplicate)
             )
         case Timer(in_deploys=True) as timer:
             finding = _deploy_finding(call, timer, shortfall)
         case SecondStart() as start:
             finding = _second_start_finding(call, start, shortfall)
         case Timer() as timer:
-            finding = replace(_timer_finding(call, timer, shortfall), harm=_rank_of_outside_repeat(duplicate))
+            finding = replace(_timer_finding(call, timer, shortfall), harm=_lower_harm_if_internal(duplicate))
         case JobRetry() as retry:
             return _retried_job_finding(call, retry)  # each job is fixed at its own line
     unstated = "idempotency" if duplicate.coverage is Coverage.NOT_STATED else ""
     remedy = _fix_of_shortfall(call, shortfall) or finding.remedy
-    return replace(finding, remedy=remedy, unstated=unstated, shares=(_shared_fix(call), *finding.shares))
+    return replace(finding, remedy=remedy, unstated=unstated, shares=(_merge_key(call), *finding.shares))
 
 
-def _rank_of_outside_repeat(duplicate: RepeatedCall) -> int | None:
+def _lower_harm_if_internal(duplicate: RepeatedCall) -> int | None:
     """Return harm 4 for a duplicate that stays inside the system, where it can be cleaned up.
 
     Return None, which keeps the check's own rating, if it reaches a vendor or is known to be harmful.
@@ -242,7 +258,7 @@ def _fix_of_shortfall(call: Call, shortfall: Shortfall | None) -> Remedy:
             f"Route all writes for a record to one leader of {name_targets(call)} (`replication.mode`)",
             "Make the write idempotent, for example with an upsert (" + quoted_edit("idempotency: natural") + ")",
         )
-    if gap in _OF_A_WRITE_BEHIND and (write := unsafe_write_behind(call)):
+    if gap in _GAPS_OF_DOWNSTREAM_WRITE and (write := unsafe_write_behind(call)):
         return (
             f"Make {name_element(write)} idempotent. "
             + _use_a_key(write, _EVERY_ATTEMPT, "request_id")
@@ -264,6 +280,7 @@ def _fix_of_shortfall(call: Call, shortfall: Shortfall | None) -> Remedy:
 
 
 def _is_provider_without_known_key(call: Call) -> bool:
+    """Return whether the call goes to an external provider with no documented lifetime for idempotency keys."""
     return any(isinstance(target, External) for target in call.targets) and window_of_provider(call) is None
 
 
@@ -305,10 +322,13 @@ def _use_a_key(call: Call, when: str, name: str) -> Remedy:
 
 
 def _has_no_transactions(write: Call) -> bool:
+    """Return whether the write goes only to datastores, none of which supports transactions."""
     return stays_in_a_store(write) and not any(map(has_transactions, write.targets))
 
 
-def _key_or_else(call: Call, when: str, name: str, other_way: Remedy, *, has_sender: bool = True) -> Remedy:
+def _advise_key_or_alternative(
+    call: Call, when: str, name: str, other_way: Remedy, *, has_sender: bool = True
+) -> Remedy:
     """Return advice to use an idempotency key, with `other_way` (lower case, no period) as the alternative."""
     use_key = _use_a_key(call, when, name)
     note = f" {ID_FROM_SENDER}." if has_sender else ""
@@ -322,7 +342,7 @@ def _fix_of_second_run(call: Call) -> Remedy:
     # An unsafe write downstream contradicts `idempotency: natural`, so that alternative wouldn't clear the finding.
     if unsafe_write_behind(call):
         return _use_a_key(call, "on every run", "record_id")
-    return _key_or_else(call, "on every run", "record_id", _RESUME, has_sender=False)
+    return _advise_key_or_alternative(call, "on every run", "record_id", _RESUME, has_sender=False)
 
 
 def _look_up_first(target: str) -> str:
@@ -330,7 +350,7 @@ def _look_up_first(target: str) -> str:
     return f"query {target} first to see if the write already happened (`idempotency: natural` on the call)"
 
 
-def _saved_id(consumes: Iterable[Consume]) -> str | None:
+def _dedupe_field(consumes: Iterable[Consume]) -> str | None:
     """Return the field by which one of the consumers skips repeated messages, or None."""
     fields = (stated(consume.spec, "dedupe.by") for consume in consumes)
     return next((field for field in fields if field not in (None, NONE)), None)
@@ -355,20 +375,23 @@ def _duplicate_summary(cause: str, call: Call) -> str:
 
 
 def _fix_of_resend(call: Call, resend: Resend) -> Remedy:
-    stop = _stop_resending(call, resend)
+    """Return the fix for a write that a retry, hedge or restart sends again: use a key, or stop resending."""
+    stop_resending = _stop_resending(call, resend)
     if _is_provider_without_known_key(call) and harm_of_call(call) in (Harm.NOTICE, Harm.CRITICAL_NOTICE):
         return (
             "If a duplicate notification is worse than a lost one, "
-            + stop
+            + stop_resending
             + ". Few notification providers support idempotency keys."
         )
     if isinstance(resend, Restart):
         # Without a restart, a person runs the failed job again, and the writes are repeated all the same.
         return _fix_of_second_run(call)
-    if saved_id := _saved_id(consumes_causing(call)):
-        return _key_or_else(call, f"(the message's '{saved_id}') {_EVERY_ATTEMPT}", saved_id, stop)
+    if message_id_field := _dedupe_field(consumes_causing(call)):
+        return _advise_key_or_alternative(
+            call, f"(the message's '{message_id_field}') {_EVERY_ATTEMPT}", message_id_field, stop_resending
+        )
     is_scheduled = isinstance(call.caller, Job) or call.trigger == "timer"
-    return _key_or_else(call, _EVERY_ATTEMPT, "request_id", stop, has_sender=not is_scheduled)
+    return _advise_key_or_alternative(call, _EVERY_ATTEMPT, "request_id", stop_resending, has_sender=not is_scheduled)
 
 
 def _resend_phrase(call: Call, resend: Resend) -> str:
@@ -504,13 +527,14 @@ def _conflict_finding(call: Call, conflict: Conflict) -> Finding:
             f"{rerun} the write to {target} may be applied twice"
         ),
         summary=_duplicate_summary("conflicts", call),
-        remedy=_key_or_else(call, _EVERY_ATTEMPT, "request_id", after_commit),
+        remedy=_advise_key_or_alternative(call, _EVERY_ATTEMPT, "request_id", after_commit),
         related=(Related(conflict.retried, "is retried after a conflict", "retries"),),
         key="conflict",
     )
 
 
 def _how_to_name_writers(call: Call) -> str:
+    """Return the instruction to declare which flows make this write."""
     if call.may_read:
         return "split the call into a `read` and a `write`, and list the flows that write under `in`"
     return "list the flows that do in the call's `in` field"
@@ -586,6 +610,7 @@ def _deploy_finding(call: Call, timer: Timer, shortfall: Shortfall | None) -> Fi
 
 
 def _second_start_finding(call: Call, start: SecondStart, shortfall: Shortfall | None) -> Finding:
+    """Return the finding for a write that is repeated when a job or timer runs a second time."""
     runner = start.runner.label
     target = name_targets(call)
     if isinstance(start.runner, Job):
@@ -597,9 +622,11 @@ def _second_start_finding(call: Call, start: SecondStart, shortfall: Shortfall |
         event = f"If the timer in '{runner}' repeats a run, it writes to {target} again"
         assumes = "a run can be repeated after a crash or restart, even with a lock or a single instance"
         summary = f"a repeated '{runner}' timer run duplicates a write to {target}"
-    shares = [cause_of_scheduled_write(call)]
-    if write := unsafe_write_behind(call):
-        shares.append(_shared_fix(write))
+
+    merge_keys = [cause_of_scheduled_write(call)]
+    # A non-idempotent write further downstream shares the fix, and may explain the duplicate.
+    if downstream_write := unsafe_write_behind(call):
+        merge_keys.append(_merge_key(downstream_write))
         if call.spec.idempotency is None:
             shortfall = shortfall or contradicting_write(call)
     return Finding(
@@ -609,7 +636,7 @@ def _second_start_finding(call: Call, start: SecondStart, shortfall: Shortfall |
         assumes=assumes,
         summary=summary,
         remedy=_fix_of_shortfall(call, shortfall) or _fix_of_second_run(call),
-        shares=tuple(shares),
+        shares=tuple(merge_keys),
     )
 
 
@@ -647,7 +674,7 @@ def _repeated_message_finding(duplicate: RepeatedMessage) -> Finding:
         traits=default_trait_if(is_technology_default(cause)),
         mistake=isinstance(cause, Redelivery) and bool(cause.refuted),
         related=tuple(Related(write, "needs an idempotency key", "idempotency") for write in duplicate.needs_key),
-        shares=(f"dedupe of {consumer}", *map(_shared_fix, duplicate.writes)),
+        shares=(f"dedupe of {consumer}", *map(_merge_key, duplicate.writes)),
     )
 
 
@@ -686,31 +713,26 @@ def _fix_of_message(duplicate: RepeatedMessage) -> Remedy:
     """Return advice to deduplicate by message ID, to send idempotency keys where that isn't enough, or both."""
     if duplicate.writes and (fix := _fix_of_shortfall(duplicate.writes[0], duplicate.shortfall)):
         return fix
-    steps: list[Remedy] = []
+
+    # Writes in `needs_key` aren't covered by the consumer's own deduplication.
     store_writes = [write for write in duplicate.writes if stays_in_a_store(write) and write not in duplicate.needs_key]
+    only_writes_stores = len(store_writes) == len(duplicate.writes)
     transactional_writes = [write for write in store_writes if not _has_no_transactions(write)]
-    if store_writes and not transactional_writes and len(store_writes) == len(duplicate.writes):
+    # Without transactions, a message ID can't be saved atomically with the data.
+    if store_writes and only_writes_stores and not transactional_writes:
         return (
             f"Derive each record's ID from the message, so {_target_names(store_writes)} can deduplicate it ("
             + quoted_edit("dedupe: natural")
             + f"). {ID_FROM_SENDER}."
         )
+
+    steps: list[Remedy] = []
     if duplicate.needs_dedupe:
-        moment = (
-            f"in the same transaction as the write to {name_targets(transactional_writes[0])}"
-            if transactional_writes
-            else "after processing"
-        )
-        steps.append(
-            f"Store each message ID {moment}, and skip IDs you have already seen ("
-            + quoted_edit("dedupe: {by: event_id}")
-            + ")."
-        )
+        steps.append(_advise_storing_message_ids(transactional_writes))
     if duplicate.needs_key:
-        steps.append(_keys_for_message(duplicate))
-    else:
-        steps.append(f"{ID_FROM_SENDER}.")
-    if not duplicate.needs_key and len(store_writes) == len(duplicate.writes):
+        return joined(" ", [*steps, _keys_for_message(duplicate)])
+    steps.append(f"{ID_FROM_SENDER}.")
+    if only_writes_stores:
         return with_alternative(
             joined(" ", steps),
             "Make the handler idempotent, for example with an upsert (" + quoted_edit("dedupe: natural") + ")",
@@ -718,9 +740,22 @@ def _fix_of_message(duplicate: RepeatedMessage) -> Remedy:
     return joined(" ", steps)
 
 
+def _advise_storing_message_ids(transactional_writes: list[Call]) -> Remedy:
+    moment = "after processing"
+    if transactional_writes:
+        moment = f"in the same transaction as the write to {name_targets(transactional_writes[0])}"
+    return (
+        f"Store each message ID {moment}, and skip IDs you have already seen ("
+        + quoted_edit("dedupe: {by: event_id}")
+        + ")."
+    )
+
+
 def _keys_for_message(duplicate: RepeatedMessage) -> Remedy:
     """Return the advice to pass the ID of a message on as a key, and what to do if a provider takes none."""
-    key = "event_id" if shortfall_of_dedupe(duplicate.at) else _saved_id([duplicate.at]) or "event_id"
+    # Reuse the field that the consumer deduplicates by, unless that deduplication is flawed.
+    sound_field = None if shortfall_of_dedupe(duplicate.at) else _dedupe_field([duplicate.at])
+    key = sound_field or "event_id"
     steps: list[Remedy] = []
     if keyed := [write for write in duplicate.needs_key if not takes_no_key(write)]:
         steps.append(

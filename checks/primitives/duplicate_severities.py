@@ -25,7 +25,7 @@ from archlint.plugin import ERROR, INFO, WARNING
 
 
 def states_no_write(duplicate: Duplicate) -> bool:
-    """Return whether a consumer only publishes, keeps state, or makes calls that may be reads."""
+    """Return whether a repeated message causes no declared write, and isn't known to be harmful."""
     return isinstance(duplicate, RepeatedMessage) and not duplicate.writes and duplicate.harm is not Harm.HARMFUL
 
 
@@ -54,19 +54,23 @@ def _is_committed_first(duplicate: Duplicate) -> bool:
 
 
 def _is_notice_on_timer(duplicate: Duplicate) -> bool:
+    """Return whether several instances send the same notification every time their timer fires."""
     is_in_every_run = isinstance(duplicate.cause, Timer) and not _needs_lost_lock(duplicate)
     return is_in_every_run and duplicate.harm in (Harm.NOTICE, Harm.CRITICAL_NOTICE)
 
 
 def _needs_lost_lock(duplicate: Duplicate) -> bool:
+    """Return whether a lock prevents the duplicate unless its store loses the lock."""
     return duplicate.shortfall is not None and duplicate.shortfall.gap is LOCK_IS_LOST
 
 
 def _may_be_guarded(duplicate: Duplicate) -> bool:
+    """Return whether another write could stop the duplicate, but isn't declared as `guard: true`."""
     return duplicate.shortfall is not None and duplicate.shortfall.gap is GUARD_IS_NOT_STATED
 
 
 def _is_repeated_only_by_default(duplicate: Duplicate) -> bool:
+    """Return whether the duplicate comes from a technology's default, such as SDK retries, not a declared value."""
     return isinstance(duplicate.cause, Retry | Restart | Redelivery | SecondCopy) and bool(duplicate.cause.default)
 
 

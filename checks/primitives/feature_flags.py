@@ -81,25 +81,25 @@ def no_kill_switch(system: System, analyses: Analyses) -> Iterator[Finding]:
     ):
         raise NotApplicable
     for change in Change.all_in(system):
-        restore = change.spec.restore
+        restore_time = change.spec.restore
         share = _share_reached_first(change)
-        if change.spec.flags is not False or restore is None or share is None:
+        if change.spec.flags is not False or restore_time is None or share is None:
             continue
-        budget, flow = min(_budgets(change, analyses), key=lambda pair: pair[0], default=(math.inf, system))
-        if restore * share <= budget:
+        budget, slo_owner = min(_budgets(change, analyses), key=lambda pair: pair[0], default=(math.inf, system))
+        if restore_time * share <= budget:
             continue
         users = "users" if share == 1 else f"{show(share, 'fraction')} of users"
         yield Finding(
             at=change,
             field="flags",
             message=(
-                f"A bad '{change.name}' change affects {users} for {show(restore, 's')} because there is no kill "
-                f"switch (`flags: false`). The error budget for '{flow.name}' allows only "
+                f"A bad '{change.name}' change affects {users} for {show(restore_time, 's')} because there is no kill "
+                f"switch (`flags: false`). The error budget for '{slo_owner.name}' allows only "
                 f"{show(budget, 's')} of downtime per SLO window"
             ),
             summary=f"'{change.name}' changes have no kill switch",
-            exposure=restore * share / budget if budget else None,
-            evidence=(Evidence("restore", restore, "s"), Evidence("downtime allowed", budget, "s")),
+            exposure=restore_time * share / budget if budget else None,
+            evidence=(Evidence("restore", restore_time, "s"), Evidence("downtime allowed", budget, "s")),
             formula="restore <= (1 - availability) x window",
             remedy=(
                 "Put risky changes behind a feature flag you can turn off without a deploy ("
@@ -108,7 +108,9 @@ def no_kill_switch(system: System, analyses: Analyses) -> Iterator[Finding]:
             ),
             related=(
                 Related(
-                    flow, "sets the availability target", "sla" if isinstance(flow, Component) else "slo.availability"
+                    slo_owner,
+                    "sets the availability target",
+                    "sla" if isinstance(slo_owner, Component) else "slo.availability",
                 ),
             ),
         )

@@ -230,15 +230,21 @@ def duplicate_delivery_unhandled(consume: Consume, analyses: Analyses) -> Iterat
           events: {topics: {orders: {delivery: at-least-once}}}
     """
     for duplicate in duplicates_of_consume(consume, analyses):
-        behind = writes_behind_relay(duplicate, analyses)
-        yield _finding_of_relay(duplicate, behind) if behind.duplicates else _graded_finding(duplicate)
+        # A consumer that only republishes messages is graded by the writes of the consumers after it.
+        downstream = writes_behind_relay(duplicate, analyses)
+        if downstream.duplicates:
+            yield _finding_of_relay(duplicate, downstream)
+        else:
+            yield _graded_finding(duplicate)
 
 
-def _finding_of_relay(relay: Duplicate, behind: WritesBehind) -> Finding:
+def _finding_of_relay(relay: Duplicate, downstream: WritesBehind) -> Finding:
     """Return the finding for a consumer that only republishes, attributed to the worst duplicate downstream."""
-    worst = max(behind.duplicates, key=_severity_of)
+    worst = max(downstream.duplicates, key=_severity_of)
     finding = replace(_graded_finding(relay), caused_by=Related(worst.at, "writes the forwarded messages", "dedupe"))
-    if behind.is_complete and _severity_of(worst) < _severity_of(relay):
+    # If the downstream duplicates are its only harm, the relay is no worse than they are.
+    has_no_other_harm = downstream.is_complete
+    if has_no_other_harm and _severity_of(worst) < _severity_of(relay):
         return replace(finding, severity=_severity_of(worst))
     return finding
 
@@ -250,7 +256,8 @@ def _severity_of(duplicate: Duplicate) -> Severity:
 def _graded_finding(duplicate: Duplicate) -> Finding:
     """Return the finding for a duplicate, with the severity from the table."""
     row = grade(SEVERITIES, duplicate)
-    # The standard profile lowers `strict` to the severity of the row, by `unstated` and `needs_objective`.
+    # Use the strict profile's severity if the row has one. The standard profile lowers it later, if the finding is only
+    # about an undeclared safeguard.
     return replace(
         describe(duplicate),
         severity=row.strict or row.severity,

@@ -140,8 +140,11 @@ def _may_outlast(edge: Call | Consume | Publish, window: KeyWindow) -> bool:
     """Return whether repeats of unknown duration may outlast the key."""
     if math.isinf(window.seconds):
         return False
-    # Only a redelivered message can come late enough to outlast a provider's key.
-    return window.limit is None or not isinstance(edge, Call) or bool(consumes_causing(edge))
+    is_kept_by_provider = window.limit is not None
+    if is_kept_by_provider and isinstance(edge, Call):
+        # Only a redelivered message can come late enough to outlast a provider's key.
+        return bool(consumes_causing(edge))
+    return True
 
 
 def _expired_key_finding(
@@ -152,9 +155,10 @@ def _expired_key_finding(
     evidence = [Evidence("key kept", window.seconds, "s")]
     if not is_endless:
         evidence.append(Evidence("repeated for", repeats.seconds, "s"))
-    limit = window.limit
+    provider_limit = window.limit
     clears: tuple[Clear, ...] = ()
-    if is_endless or limit is not None:
+    # No TTL covers endless repeats, and a provider's TTL can't be raised.
+    if is_endless or provider_limit is not None:
         remedy = _end_repeats_sooner(edge, window, repeats, analyses)
     else:
         enough = at_least(repeats.seconds, "s")
@@ -175,7 +179,7 @@ def _expired_key_finding(
         clears=clears,
         remedy=remedy,
         assumes=repeats.default or window.default,
-        source=None if limit is None else cite_limit(limit, is_verified=limit.is_verified),
+        source=None if provider_limit is None else cite_limit(provider_limit, is_verified=provider_limit.is_verified),
         traits=default_trait_if(bool(repeats.default or window.default)),
     )
 
@@ -233,10 +237,11 @@ def _end_repeats_sooner(
             manual_step(f"Stop retries in the '{repeats.flow.label}' flow within {key_lifetime}"),
             "Store the idempotency key in your own datastore first, and keep it for longer than the retries last",
         )
-    if repeats.queue is not None:
+    if repeats.queue is not None:  # the write falls back to a queue, and is resent from there
         consumer = repeats.queue.consumer.label
         return f"In '{consumer}', check whether a write already succeeded before resending it with an expired key."
-    if repeats.default:
+    is_job_library_default = bool(repeats.default)
+    if is_job_library_default:
         return manual_step(f"Stop retrying the job within {key_lifetime}, and declare the limit in `max_deliveries`.")
     consumes = consumes_causing(edge) if isinstance(edge, Call) else [edge]
     for consume in consumes:
@@ -255,9 +260,10 @@ def _end_deliveries_sooner(consume: Consume, seconds: float) -> Remedy:
         count = _deliveries_within(consume, seconds)
         goal = f", so redeliveries from '{queue}' stop within {show(seconds, 's')}."
         lower = "Lower `max_deliveries`"
-        steps.append(
-            f"{lower} to " + edit("max_deliveries", count, consume) + goal if count else manual_step(lower + goal)
-        )
+        if count:
+            steps.append(f"{lower} to " + edit("max_deliveries", count, consume) + goal)
+        else:
+            steps.append(manual_step(lower + goal))
     if consume.spec.redrive:
         turn_off = f"Disable `redrive` for '{queue}'" + implied_edit("redrive", "false", consume)
         steps.append(turn_off + ", and check whether a dead-lettered message already took effect before resending it.")

@@ -226,35 +226,52 @@ def _consumer_findings(consume: Consume, analyses: Analyses) -> Iterator[Finding
         yield delayed
     if runs(consume.consumer, "celery") and acknowledges_late(consume) is False:
         return  # the task is acknowledged when it starts, and no lease runs while it works
+
     lease = _lease(consume, topic, analyses)
     work = list(_work_times(consume, lease, analyses))
-    if worst := _worst_beyond(lease, work):
+    if worst := _longest_work_beyond(lease, work):
         yield _redelivery_finding(consume, lease, worst, analyses)
         return
+
+    # The work fits, but perhaps only because a client library is assumed to renew the lease.
     unrenewed = _lease_without_renewal(consume, lease, analyses)
-    if unrenewed and (worst := _worst_beyond(unrenewed, work)):
+    if unrenewed and (worst := _longest_work_beyond(unrenewed, work)):
         finding = _redelivery_finding(consume, unrenewed, worst, analyses)
         assumes = f"'{consume.consumer.label}' doesn't extend the lease. If it does, set `{lease.key}`"
         yield replace(finding, assumes=assumes, traits=())
-    elif not work and _time_limit_of_task(consume, analyses) == "none":
+        return
+
+    # No known time exceeds the lease. What remains is work whose time is unbounded or undeclared.
+    if not work and _time_limit_of_task(consume, analyses) == "none":
         yield _endless_task_finding(consume, lease)
     elif _has_no_margin(consume, lease, analyses):
         yield _no_margin_finding(consume, lease, WARNING if analyses.promises.concern(consume.consumer) else INFO)
-    elif stated(consume.spec, "processing.mean") is None:
-        # A tail latency is enough for single messages, but the time of a batch needs the mean.
-        needs_mean = not _declares_tail(consume) or (lease.of_batch and _batch_size(consume, analyses) != 1)
-        if needs_mean:
-            raise Unknown("processing.mean")
+    elif stated(consume.spec, "processing.mean") is None and _needs_mean_time(consume, lease, analyses):
+        raise Unknown("processing.mean")
+
+
+def _needs_mean_time(consume: Consume, lease: _Lease, analyses: Analyses) -> bool:
+    """Return whether the lease can't be checked without the mean processing time."""
+    if not _declares_tail(consume):
+        return True
+    # A tail latency is enough for single messages, but the time of a batch needs the mean.
+    return lease.of_batch and _batch_size(consume, analyses) != 1
 
 
 def _declares_tail(consume: Consume) -> bool:
-    return math.isfinite(quantiles_of(consume, "processing").stated_most(0.99))
+    """Return whether the consumer declares a processing time at the 99th percentile or above."""
+    p99_upper_bound = quantiles_of(consume, "processing").stated_most(0.99)
+    return math.isfinite(p99_upper_bound)
 
 
 def _lease_without_renewal(consume: Consume, lease: _Lease, analyses: Analyses) -> _Lease | None:
-    """Return the declared `lease` if only a client library's default renewal prevents duplicates, or None."""
+    """Return the lease as it would be if the client didn't renew it, or None if that case needs no check.
+
+    It needs one if renewal is only assumed from a library default, and the consumer declares a `lease` and has no
+    deduplication.
+    """
     if _is_renewed_by_client(consume):
-        return None
+        return None  # renewal is known, not assumed
     relies_on_default = lease.by_default and lease.key is not None and lease.key == _renewal_key(consume, analyses)
     if relies_on_default and consume.spec.lease is not None and consume.spec.dedupe == "none":
         return _Lease(float(consume.spec.lease), of_batch=False)
@@ -267,7 +284,7 @@ def _is_renewed_by_client(consume: Consume) -> bool:
     return layers is not None and consume.path in layers.renewed_leases
 
 
-def _worst_beyond(lease: _Lease, work: Iterable[_ProcessingTime]) -> _ProcessingTime | None:
+def _longest_work_beyond(lease: _Lease, work: Iterable[_ProcessingTime]) -> _ProcessingTime | None:
     """Return the longest work that outlasts the lease, preferring certain work. None if all of it fits."""
     too_long = (candidate for candidate in work if exceeds(candidate.time, lease.time))
     return max(too_long, key=lambda candidate: (candidate.certain, candidate.time), default=None)
@@ -283,11 +300,13 @@ def advise_lease_for_late_commit(consume: Consume, analyses: Analyses) -> Remedy
         raise
     except (NotApplicable, Unknown):
         return ""
-    worst = _worst_beyond(lease, _work_times(consume, lease, analyses))
+    worst = _longest_work_beyond(lease, _work_times(consume, lease, analyses))
     if worst is None:
         return ""
     risk = f" With late commits, anything that takes longer than {show(lease.time, 's')} would run twice. "
-    return risk + Fix(as_fix(_remedy(consume, lease, worst, analyses)).alternatives[:1])
+    remedy = as_fix(_remedy(consume, lease, worst, analyses))
+    first_alternative = Fix(remedy.alternatives[:1])
+    return risk + first_alternative
 
 
 def _expiry_text(lease: _Lease) -> str:
@@ -413,6 +432,7 @@ def _worker_findings(worker: Service) -> Iterator[Finding]:
     lease = default_visibility_timeout() if setting is None else time(setting.value)
     if lease is None or longest is None:
         raise Unknown("timeout" if longest is None else "settings.visibility_timeout")
+    # The only string value is "none", which means no time limit.
     if isinstance(longest, str) or exceeds(longest, lease):
         time_limit = "forever" if isinstance(longest, str) else f"for {show(longest, 's')}"
         yield Finding(
@@ -451,27 +471,31 @@ def _documented_leases(consume: Consume, topic: Topic, analyses: Analyses) -> It
     if waits_forever_for_consumers(topic):
         return
     subject = analyses.measures.subject(topic)
-    fields = subject.fields if subject is not None else {}
+    manifest_field_by_setting = subject.fields if subject is not None else {}
     runs_as_function = any(True for _ in analyses.measures.limits_on(consume.consumer, EXECUTION))
+
     for measure in (BATCH, MESSAGE):
         for bound in analyses.measures.limits_on(topic, measure, consume.owner, consume):
             limit = bound.limit
-            settable = fields.get(limit.key or "") == "lease"
-            is_declared_renewal = bool(bound.said) and limit.key == _renewal_key(consume, analyses)
+            declared_field = bound.said  # empty if the technology's own value applies
+            maps_to_lease_field = manifest_field_by_setting.get(limit.key or "") == "lease"
+
+            is_declared_renewal = bool(declared_field) and limit.key == _renewal_key(consume, analyses)
             # 0 or -1 can switch the renewal off.
             extends_lease = is_declared_renewal and (consume.spec.lease or 0) < bound.amount < math.inf
-            if runs_as_function and not (settable or extends_lease or _is_renewed_by_client(consume)):
+            if runs_as_function and not (maps_to_lease_field or extends_lease or _is_renewed_by_client(consume)):
                 continue  # the platform polls for the function, and holds the message while it runs
+
             yield _Lease(
                 bound.amount,
                 of_batch=measure == BATCH,
-                settable=bound.said == "lease" or (settable and not bound.said),
-                by_default=not bound.said and limit.kind == "default",
-                effect=_REDELIVERED if settable else limit.breaks,
+                settable=declared_field == "lease" or (maps_to_lease_field and not declared_field),
+                by_default=not declared_field and limit.kind == "default",
+                effect=_REDELIVERED if maps_to_lease_field else limit.breaks,
                 limit=limit.name,
                 key=limit.key,
                 key_unit=limit.key_unit,
-                stated_as=bound.said,
+                stated_as=declared_field,
                 is_set_by_client=limit.scope in CLIENT_SCOPES,
                 source=cite_limit(limit, is_verified=bound.is_verified),
             )
@@ -481,52 +505,92 @@ def _work_times(consume: Consume, lease: _Lease, analyses: Analyses) -> Iterator
     """Yield estimates of how long the consumer may hold messages: for one message, a batch, or until its timeout."""
     times = consume.spec.processing
     mean = stated(consume.spec, "processing.mean")
+    # If messages are a service's only work, its latency is their processing time.
     if consume.spec.processing is None and _only_consumes(consume, analyses):
         times = stated(consume.consumer.spec, "latency")
         mean = stated(consume.consumer.spec, "capacity.service_time") or stated(consume.consumer.spec, "latency.mean")
-    statistic, tail_time = slowest_statistic(times) or ("mean", None)
-    share = _SLOWER_SHARES.get(statistic)
-    one_message = max((float(time) for time in (mean, tail_time) if time is not None), default=None)
+
+    one_message = _time_of_one_message(consume, mean, slowest_statistic(times))
     if one_message is not None:
-        words = "takes {} to process a message" if share is None else f"takes {{}} on the slowest {share} of messages"
-        is_certain = consume.spec.processing is not None or _is_only_source(consume)
-        evidence = Evidence("time of one message", one_message, "s")
-        yield _ProcessingTime(
-            one_message, words, is_certain, (evidence,), statistic=statistic if one_message == tail_time else "mean"
-        )
+        yield one_message
     elif _only_consumes(consume, analyses):
-        yield from filter(None, map(_slow_answer, calls_of_message(consume)))
-        if waited := time_in_calls(consume.consumer):
-            evidence = Evidence("time in the calls of one message", waited, "s")
-            words = "spends {} on downstream calls for each message"
-            yield _ProcessingTime(
-                waited, words, False, (evidence,), "sum of latency x per_request / parallel", statistic="mean"
-            )
+        yield from _times_waiting_for_calls(consume)
+
     batch_size = _batch_size(consume, analyses)
     if mean is not None and batch_size is not None and batch_size > 1 and lease.of_batch:
-        terms = (Evidence("time of one message", float(mean), "s"), Evidence("messages in a batch", batch_size))
-        yield _ProcessingTime(
-            mean * batch_size,
-            f"takes up to {{}} to process a batch of {show(batch_size, 'messages')}",
-            False,
-            terms,
-            "processing.mean x batch",
-            per_message=mean,
-        )
-    is_lambda = runs(consume.consumer, "lambda")  # Lambda rejects a queue whose lease is below its timeout
-    timeout = (
-        _stated_function_timeout(consume.consumer, analyses)
-        if lease.settable and (one_message is None or is_lambda)
-        else None
+        yield _time_of_batch(mean, batch_size)
+
+    until_timeout = _time_until_timeout(consume, lease, analyses, has_declared_time=one_message is not None)
+    if until_timeout is not None:
+        yield until_timeout
+
+
+def _time_of_one_message(
+    consume: Consume, mean: float | None, slowest: tuple[str, float] | None
+) -> _ProcessingTime | None:
+    """Return the longer of the mean and the `slowest` declared statistic, such as ("p99", 2.0). None without either."""
+    statistic, tail_time = slowest or ("mean", None)
+    longest = max((float(time) for time in (mean, tail_time) if time is not None), default=None)
+    if longest is None:
+        return None
+    share = _SLOWER_SHARES.get(statistic)
+    template = "takes {} to process a message" if share is None else f"takes {{}} on the slowest {share} of messages"
+    return _ProcessingTime(
+        longest,
+        template,
+        # A service's latency may describe the messages of another topic.
+        certain=consume.spec.processing is not None or _is_only_source(consume),
+        terms=(Evidence("time of one message", longest, "s"),),
+        statistic=statistic if longest == tail_time else "mean",
     )
-    if timeout is not None:
+
+
+def _times_waiting_for_calls(consume: Consume) -> Iterator[_ProcessingTime]:
+    """Yield how long a message may wait for each downstream call, and then its mean wait for all of them."""
+    for call in calls_of_message(consume):
+        if slow_response := _slowest_response_time(call):
+            yield slow_response
+    if waited := time_in_calls(consume.consumer):
         yield _ProcessingTime(
-            timeout, "may spend {} processing messages", False, (Evidence("timeout of the function", timeout, "s"),)
+            waited,
+            "spends {} on downstream calls for each message",
+            certain=False,
+            terms=(Evidence("time in the calls of one message", waited, "s"),),
+            formula="sum of latency x per_request / parallel",
+            statistic="mean",
         )
-    elif one_message is None and isinstance(limit := _time_limit_of_task(consume, analyses), float):
-        yield _ProcessingTime(
-            limit, "may spend {} processing a message", False, (Evidence("time limit of a task", limit, "s"),)
-        )
+
+
+def _time_of_batch(mean: float, batch_size: int) -> _ProcessingTime:
+    """Return the time to process a full batch, at `mean` seconds per message."""
+    return _ProcessingTime(
+        mean * batch_size,
+        f"takes up to {{}} to process a batch of {show(batch_size, 'messages')}",
+        certain=False,
+        terms=(Evidence("time of one message", float(mean), "s"), Evidence("messages in a batch", batch_size)),
+        formula="processing.mean x batch",
+        per_message=mean,
+    )
+
+
+def _time_until_timeout(
+    consume: Consume, lease: _Lease, analyses: Analyses, *, has_declared_time: bool
+) -> _ProcessingTime | None:
+    """Return the timeout of a serverless function or of a task, as a stand-in for an undeclared processing time."""
+    # Lambda rejects a queue whose lease is below its timeout, so its timeout counts even with a declared time.
+    is_lambda = runs(consume.consumer, "lambda")
+    if lease.settable and (is_lambda or not has_declared_time):
+        timeout = _stated_function_timeout(consume.consumer, analyses)
+        if timeout is not None:
+            evidence = Evidence("timeout of the function", timeout, "s")
+            return _ProcessingTime(timeout, "may spend {} processing messages", certain=False, terms=(evidence,))
+    if has_declared_time:
+        return None
+    task_limit = _time_limit_of_task(consume, analyses)
+    if not isinstance(task_limit, float):
+        return None
+    evidence = Evidence("time limit of a task", task_limit, "s")
+    return _ProcessingTime(task_limit, "may spend {} processing a message", certain=False, terms=(evidence,))
 
 
 def _time_limit_of_task(consume: Consume, analyses: Analyses) -> float | str | None:
@@ -538,7 +602,7 @@ def _time_limit_of_task(consume: Consume, analyses: Analyses) -> float | str | N
     return limit
 
 
-def _slow_answer(call: Call) -> _ProcessingTime | None:
+def _slowest_response_time(call: Call) -> _ProcessingTime | None:
     """Return the time that a message may wait for a call that is always made, or None if no latency is set."""
     spec = call.spec
     target = call.target
@@ -556,13 +620,13 @@ def _slow_answer(call: Call) -> _ProcessingTime | None:
 
 
 def _consumes_without_job_queues(worker: Caller) -> list[Consume]:
-    """Return the consumes of the worker, without the drafted queues of a job library."""
+    """Return the worker's `consumes` entries, except the placeholder queues imported for a job library."""
     # Those queues have no lease. A manifest may name the real queue next to them.
     return [consume for consume in worker.consumes if not runs_jobs(consume)]
 
 
 def _is_only_source(consume: Consume) -> bool:
-    """Return whether this is the only consume of its consumer, apart from the drafted queues of a job library."""
+    """Return whether the consumer reads no other topic, not counting queues imported for its job library."""
     return len(consume.consumer.consumes) == 1 or _consumes_without_job_queues(consume.consumer) == [consume]
 
 
@@ -574,7 +638,10 @@ def _only_consumes(consume: Consume, analyses: Analyses) -> bool:
 def _batch_size(consume: Consume, analyses: Analyses) -> int | None:
     """Return how many messages the consumer fetches at once: the declared batch size, or the technology's default."""
     subject = None if consume.topic is None else analyses.measures.subject(consume.topic)
-    return stated_batch(consume) if subject is None else batch_of(subject, consume)[0]
+    if subject is None:  # the technology is unknown
+        return stated_batch(consume)
+    size, _label = batch_of(subject, consume)
+    return size
 
 
 def _stated_function_timeout(consumer: Component, analyses: Analyses) -> float | None:
@@ -602,19 +669,24 @@ def _longest_lease(consume: Consume, analyses: Analyses) -> float:
 
 def _renewal_key(consume: Consume, analyses: Analyses) -> str | None:
     """Return the setting for how long clients renew a lease, if the broker allows only short ones."""
-    if consume.topic is None or math.isinf(_longest_lease(consume, analyses)):
+    if consume.topic is None:
         return None
-    bounds = analyses.measures.limits_on(consume.topic, MESSAGE, consume.owner, consume)
-    return next((bound.limit.key for bound in bounds if bound.limit.key), None)
+    broker_caps_lease = not math.isinf(_longest_lease(consume, analyses))
+    if not broker_caps_lease:
+        return None
+    # With a capped lease, the configurable limit on the time per message is how long the client keeps renewing.
+    time_limits = analyses.measures.limits_on(consume.topic, MESSAGE, consume.owner, consume)
+    return next((bound.limit.key for bound in time_limits if bound.limit.key), None)
 
 
 def _redelivery_finding(consume: Consume, lease: _Lease, work: _ProcessingTime, analyses: Analyses) -> Finding:
     """Return the finding for work that outlasts the lease of its message."""
     needed = at_least(work.time, "s")
-    # LIM003 reports a batch that nearly uses a documented limit.
-    ample = at_least(work.time / NEAR, "s") if lease.limit and work.formula else needed
+    # Leave headroom here, or the fix would trigger LIM003, which reports a batch close to a documented limit.
+    is_total_against_documented_limit = bool(lease.limit and work.formula)
+    sufficient_lease = at_least(work.time / NEAR, "s") if is_total_against_documented_limit else needed
     consumer = consume.consumer.label
-    limit = show(lease.time, "s")
+    lease_text = show(lease.time, "s")
     duration = show(work.time, "s")
     needs_margin = _is_known_by_timeout(consume)
     if lease.settable:
@@ -629,12 +701,14 @@ def _redelivery_finding(consume: Consume, lease: _Lease, work: _ProcessingTime, 
         severity=_severity(consume, work),
         message=f"'{consumer}' {work.words.format(duration)} from '{consume.name}', but {_expiry_text(lease)}",
         source=lease.source,
-        summary=f"'{consumer}' message lease is too short ({limit} < {duration})",
+        summary=f"'{consumer}' message lease is too short ({lease_text} < {duration})",
         mistake=True,
         exposure=work.time / lease.time if lease.time else None,
         evidence=(*work.terms, Evidence("lease", lease.time, "s")),
         formula=work.formula,
-        clears=(Clear("lease", ample.value, ample.text, WARNING),) if lease.settable and not needs_margin else (),
+        clears=(Clear("lease", sufficient_lease.value, sufficient_lease.text, WARNING),)
+        if lease.settable and not needs_margin
+        else (),
         remedy=_remedy(consume, lease, work, analyses),
         explains=(lease.limit,) if lease.limit else (),
         assumes=_DEFAULT_LEASE if lease.by_default else "",
@@ -646,18 +720,29 @@ def _advised_lease(work: _ProcessingTime, longest_lease: float, *, is_function: 
     """Return a lease with a margin, or None if the broker allows no such lease."""
     if is_function:
         return _AdvisedLease(work.time * MARGIN, f" ({MARGIN} times the function timeout)")
-    reason = f" to allow for messages much slower than the {work.statistic}"
-    candidates = [_AdvisedLease(work.time * TAIL_MARGIN, reason)] if work.statistic else []
-    candidates.append(_AdvisedLease(work.time / NEAR))
-    return next((lease for lease in candidates if round_up(lease.seconds, "s").value < longest_lease * NEAR), None)
+    candidates = []  # the most generous first
+    if work.statistic:  # the time is a mean or percentile, not a maximum
+        reason = f" to allow for messages much slower than the {work.statistic}"
+        candidates.append(_AdvisedLease(work.time * TAIL_MARGIN, reason))
+    target_utilisation = NEAR
+    candidates.append(_AdvisedLease(work.time / target_utilisation))
+    for lease in candidates:
+        if round_up(lease.seconds, "s").value < longest_lease * target_utilisation:
+            return lease
+    return None
 
 
 def _remedy(consume: Consume, lease: _Lease, work: _ProcessingTime, analyses: Analyses) -> Remedy:
-    """Return the fix for work that outlasts its lease."""
+    """Return the fix for work that outlasts its lease.
+
+    In order of preference: renew the lease if the broker expects that, raise `lease`, shrink the batch, or change a
+    setting of the broker or client.
+    """
     advised = _advised_lease(work, _longest_lease(consume, analyses), is_function=_is_known_by_timeout(consume))
-    if key := _renewal_key(consume, analyses):
+    if renewal_setting := _renewal_key(consume, analyses):
         longer_lease = _set_lease(consume, advised.seconds) + advised.reason if lease.settable and advised else ""
-        return either(longer_lease, _advise_renewal(consume, key, work))
+        return either(longer_lease, _advise_renewal(consume, renewal_setting, work))
+
     fitting_batch = math.floor(lease.time / TAIL_MARGIN / work.per_message) if work.per_message else 0
     batch_field = "batch" if isinstance(consume.spec.batch, int) else "batch.size"
     smaller_batch = f"Set `{batch_field}` to " + edit(batch_field, fitting_batch) if fitting_batch else ""
@@ -665,14 +750,28 @@ def _remedy(consume: Consume, lease: _Lease, work: _ProcessingTime, analyses: An
         return either(_longer_lease(consume, lease, advised), smaller_batch)
     if smaller_batch:
         return smaller_batch + ", so each batch finishes well before the lease expires."
-    if work.per_message:
+    return _advise_technology_setting(consume, lease, work, advised, batch_field, analyses)
+
+
+def _advise_technology_setting(
+    consume: Consume,
+    lease: _Lease,
+    work: _ProcessingTime,
+    advised: _AdvisedLease | None,
+    batch_field: str,
+    analyses: Analyses,
+) -> Remedy:
+    """Return advice to extend the lease for one message through a broker or client setting, and to stop batching."""
+    is_time_of_batch = bool(work.per_message)
+    if is_time_of_batch:
         # With a lease for the whole batch, a consumer that hangs would keep its messages for that long.
-        work = work._replace(time=work.per_message, statistic="mean")
-        advised = _advised_lease(work, _longest_lease(consume, analyses), is_function=False)
-    longer = _wait_longer(consume, lease, advised)
-    if lease.key is not None and advised is not None and lease.of_batch and (_batch_size(consume, analyses) or 1) > 1:
-        return f"Set `{batch_field}` to " + edit(batch_field, 1) + " to fetch one message at a time. " + longer
-    return longer
+        one_message = work._replace(time=work.per_message, statistic="mean")
+        advised = _advised_lease(one_message, _longest_lease(consume, analyses), is_function=False)
+    advice = _wait_longer(consume, lease, advised)
+    can_extend = lease.key is not None and advised is not None
+    if can_extend and lease.of_batch and (_batch_size(consume, analyses) or 1) > 1:
+        return f"Set `{batch_field}` to " + edit(batch_field, 1) + " to fetch one message at a time. " + advice
+    return advice
 
 
 def _wait_longer(consume: Consume, lease: _Lease, advised: _AdvisedLease | None) -> Remedy:
@@ -711,7 +810,8 @@ def _advise_renewal(consume: Consume, key: str, work: _ProcessingTime) -> Remedy
 def _longer_lease(consume: Consume, lease: _Lease, advised: _AdvisedLease) -> Remedy:
     """Return the instruction to hold a message for longer, with no final period."""
     set_lease = _set_lease(consume, advised.seconds) + advised.reason
-    if lease.limit or runs(consume.consumer, "celery", "lambda"):
+    is_documented_lease = bool(lease.limit)
+    if is_documented_lease or runs(consume.consumer, "celery", "lambda"):
         return set_lease
     # A broker that is not known may allow only a short lease, but let a client renew it.
     return (
@@ -722,9 +822,8 @@ def _longer_lease(consume: Consume, lease: _Lease, advised: _AdvisedLease) -> Re
 def _set_lease(consume: Consume, seconds: float) -> Remedy:
     """Return the instruction to set the lease, with the name that SQS and Celery have for it."""
     is_named = runs(consume.consumer, "celery") or (consume.topic is not None and runs(consume.topic, "sqs"))
-    return f"Set `lease`{' (the visibility timeout)' if is_named else ''} to " + edit(
-        "lease", round_up(seconds, "s").text
-    )
+    alias = " (the visibility timeout)" if is_named else ""
+    return f"Set `lease`{alias} to " + edit("lease", round_up(seconds, "s").text)
 
 
 def _has_no_margin(consume: Consume, lease: _Lease, analyses: Analyses) -> bool:
@@ -777,9 +876,9 @@ def _job_findings(job: Job) -> Iterator[Finding]:
     shortfalls = [shortfall_between_runs(lock, job) for lock in _locks_that_last(job, longest)]
     if None in shortfalls:
         return  # a lock without a shortfall prevents the overlap
-    reasons = "".join(
-        f". Locking doesn't prevent this, because {shortfall.reason}" for shortfall in shortfalls[:1] if shortfall
-    )
+
+    shortfall = shortfalls[0] if shortfalls else None
+    lock_note = f". Locking doesn't prevent this, because {shortfall.reason}" if shortfall else ""
     less_often: Remedy = ""
     if job.spec.every is not None:
         less_often = (
@@ -791,7 +890,7 @@ def _job_findings(job: Job) -> Iterator[Finding]:
         severity=WARNING,
         message=(
             f"'{job.label}' starts {show_every(every)} but may run for {show(longest, 's')}, "
-            f"so the next run starts before the previous one finishes{reasons}"
+            f"so the next run starts before the previous one finishes{lock_note}"
         ),
         summary=f"runs of '{job.label}' can overlap",
         mistake=True,

@@ -101,18 +101,25 @@ def replication_below_objective(store: Datastore | Cache | Broker, analyses: Ana
     if archive_interval is None and technology_of(store) is not None and not runs_itself(store):
         raise Unknown("backup.point_in_time")  # its provider may save the log
     lost_seconds = float(backup_interval if archive_interval in (None, NONE) else archive_interval)
+
+    # Find the failures, such as losing a node or a zone, that no replica survives.
     uncovered_scopes = () if has_provider_replicas else scopes_without_copy(store)
     scopes = () if isinstance(uncovered_scopes, Unknown) else _scopes_without_standby(store, uncovered_scopes)
     if "instance" not in scopes and isinstance(store.spec.rpo, int | float):
         scopes = ()  # a single RPO on a single-zone store is meant for node failures
-    rpos = {kind: rpo for kind in (*scopes, "corruption") if (rpo := rpo_of(store, kind)) is not None}
-    missed = {kind: rpo for kind, rpo in rpos.items() if exceeds(lost_seconds, rpo)}
-    if not missed:
+
+    missed_rpos: dict[str, float] = {}
+    # Replicas copy corrupted data too, so that always needs the backup.
+    for kind in (*scopes, "corruption"):
+        rpo = rpo_of(store, kind)
+        if rpo is not None and exceeds(lost_seconds, rpo):
+            missed_rpos[kind] = rpo
+    if not missed_rpos:
         if isinstance(uncovered_scopes, Unknown) and rpo_of(store, "instance") is not None:
             raise uncovered_scopes
         return
-    kind = min(missed, key=lambda name: missed[name])
-    yield _rpo_finding(store, kind, missed[kind], lost_seconds, certain=archive_interval is not None)
+    kind = min(missed_rpos, key=lambda name: missed_rpos[name])
+    yield _rpo_finding(store, kind, missed_rpos[kind], lost_seconds, certain=archive_interval is not None)
 
 
 def _is_copied_by_its_provider(store: Datastore | Cache | Broker) -> bool:
@@ -134,7 +141,8 @@ def _scopes_without_standby(store: Datastore | Cache | Broker, scopes: tuple[str
     if not copies:
         return scopes
     zones = set(store.spec.zones or ())
-    return ("zone",) if len(zones) == 1 and all(set(replica.spec.zones or ()) == zones for replica in copies) else ()
+    all_in_one_zone = len(zones) == 1 and all(set(replica.spec.zones or ()) == zones for replica in copies)
+    return ("zone",) if all_in_one_zone else ()
 
 
 def _rpo_finding(store: Datastore | Cache | Broker, kind: str, rpo: float, lost: float, *, certain: bool) -> Finding:
@@ -236,13 +244,15 @@ def cache_as_system_of_record(cache: Cache, analyses: Analyses) -> Iterator[Find
         yield from _write_back_findings(cache, related)
         return
     yield from _early_expiry_findings(cache)
-    room = memory_of(cache, analyses.measures)
+
+    size = memory_of(cache, analyses.measures)
     used = working_set_of(cache)
-    if room is None or used is None:
+    if size is None or used is None:
         yield from _eviction_findings(cache, analyses)
         return
-    if not exceeds(used, room):
+    if not exceeds(used, size):
         return
+
     enough = at_least(used, "B")
     policy = analyses.measures.setting(cache, "maxmemory-policy")
     verb = "rejects" if policy is not None and policy.value == "noeviction" else "evicts"
@@ -250,12 +260,12 @@ def cache_as_system_of_record(cache: Cache, analyses: Analyses) -> Iterator[Find
         at=cache,
         field="memory.size",
         message=(
-            f"'{cache.label}' needs {show(used, 'B')} of memory but has only {show(room, 'B')}, so it {verb} "
-            f"{show(1 - room / used, 'fraction')} of its working set. That data exists nowhere else (`backed_by: none`)"
+            f"'{cache.label}' needs {show(used, 'B')} of memory but has only {show(size, 'B')}, so it {verb} "
+            f"{show(1 - size / used, 'fraction')} of its working set. That data exists nowhere else (`backed_by: none`)"
         ),
         summary=f"'{cache.label}' {verb} data stored nowhere else",
-        exposure=used / room if room else None,
-        evidence=(Evidence("in use", used, "B"), Evidence("memory", room, "B")),
+        exposure=used / size if size else None,
+        evidence=(Evidence("in use", used, "B"), Evidence("memory", size, "B")),
         formula="working set <= memory",
         clears=(Clear("memory.size", enough.value, enough.text, ERROR),),
         remedy=either(

@@ -107,17 +107,17 @@ def accepted_messages_are_lost(part: Publish | Consume | Broker, analyses: Analy
     if isinstance(part, Broker):
         yield from _queue_in_memory(part, analyses)
         return
-    cause = cause_that_needs(part, analyses)
-    if cause is None or part.topic is None:
+    dependant = cause_that_needs(part, analyses)
+    if dependant is None or part.topic is None:
         raise NotApplicable
     if isinstance(part, Consume):
         findings = [_early_end_finding(part, part.topic, deadline) for deadline in early_ends(part, analyses)]
     else:
         findings = [_dropping_publish_finding(part, part.topic)] if dropping_field(part) else []
-    yield from (_needed_by(finding, cause) for finding in findings)
+    yield from (_with_dependant(finding, dependant) for finding in findings)
 
 
-def _needed_by(finding: Finding, cause: Element) -> Finding:
+def _with_dependant(finding: Finding, cause: Element) -> Finding:
     """Add the element that needs the messages to the finding.
 
     If that element or its system requires a guarantee, drop the alternative fix that accepts the loss.
@@ -170,8 +170,9 @@ def _early_end_finding(consume: Consume, topic: Topic, deadline: Deadline) -> Fi
     """Return the finding that messages expire, or run out of delivery attempts, during an ordinary outage."""
     if deadline.limit == "age":
         return _short_retention_finding(consume, topic, given(deadline.after))
+    attempt_limit = deadline.amount
     consumer = consume.consumer.label
-    attempts = "one attempt" if deadline.amount == 1 else f"{show(deadline.amount or 0)} attempts"
+    attempts = "one attempt" if attempt_limit == 1 else f"{show(attempt_limit or 0)} attempts"
     outage = f"any outage longer than {show(deadline.after, 's')}" if deadline.after else "any outage"
     is_untimed = deadline.after is None
     return Finding(
@@ -221,11 +222,12 @@ def _short_retention_finding(consume: Consume, topic: Topic, seconds: float) -> 
 
 
 def _queue_in_memory(broker: Broker, analyses: Analyses) -> Iterator[Finding]:
+    """Yield a finding if an in-memory broker holds messages that an important flow or component relies on."""
     if not is_in_memory(broker):
         raise NotApplicable
-    causes = (cause_that_needs(topic, analyses) for topic in broker.topics.values())
-    cause = next(filter(None, causes), None)
-    if cause is None:
+    dependants = (cause_that_needs(topic, analyses) for topic in broker.topics.values())
+    dependant = next(filter(None, dependants), None)
+    if dependant is None:
         raise NotApplicable
     hosts = [edge.targets[0].label for edge in broker.outgoing if edge.kind == "runs_on" and edge.targets]
     process = hosts[0] if hosts else broker.label
@@ -241,4 +243,4 @@ def _queue_in_memory(broker: Broker, analyses: Analyses) -> Iterator[Finding]:
             "Set " + quoted_edit("tier: best-effort") + f" on '{broker.label}' if losing messages is acceptable",
         ),
     )
-    yield _needed_by(finding, cause)
+    yield _with_dependant(finding, dependant)

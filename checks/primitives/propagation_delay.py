@@ -215,29 +215,39 @@ def _accepted_ages(call: Call, every: float) -> Iterator[tuple[float, str, Relat
     if call.spec.max_staleness is not None:
         yield _accepted_by(call)
         return
-    system = call.system
     written = _filled_only_by(call, every)
-    polled_names = {
-        call.name,
-        *(store.name for target in call.targets for store in (target, primary_of(target)) if store),
-    }
+    polled_names = {call.name}
+    for target in call.targets:
+        polled_names.add(target.name)
+        if primary := primary_of(target):
+            polled_names.add(primary.name)
+    yield from _lag_limits_of_projections(call, polled_names, written)
+    if isinstance(call.caller, Job):
+        yield from _staleness_limits_of_readers(call.caller, polled_names, written)
+
+
+def _lag_limits_of_projections(
+    poll: Call, polled_names: set[str], written: list[Component]
+) -> Iterator[tuple[float, str, Related]]:
+    """Yield (`max_lag`, phrase, location) for each projection from a polled component to a written one."""
+    system = poll.system
     written_names = {target.name for target in written}
-    for name, declared in system.manifest.projections.items():
-        if declared.max_lag is not None and str(declared.source) in polled_names and str(declared.to) in written_names:
-            projection = Element(system, name, ("projections", name), declared)
-            yield (
-                float(declared.max_lag),
-                f"'{name}' guarantees data",
-                Related(projection, "sets the lag limit", "max_lag"),
-            )
-    if not isinstance(call.caller, Job):
-        return
+    for name, spec in system.manifest.projections.items():
+        if spec.max_lag is not None and str(spec.source) in polled_names and str(spec.to) in written_names:
+            projection = Element(system, name, ("projections", name), spec)
+            yield float(spec.max_lag), f"'{name}' guarantees data", Related(projection, "sets the lag limit", "max_lag")
+
+
+def _staleness_limits_of_readers(
+    job: Job, polled_names: set[str], written: list[Component]
+) -> Iterator[tuple[float, str, Related]]:
+    """Yield (`max_staleness`, phrase, location) for each reader of a component that only the polling job fills."""
     for target in written:
         has_other_source = any(edge.kind in ("projection", "backed_by") for edge in target.outgoing)
-        other_calls = [other for other in calls_to(target) if other.caller is not call.caller]
-        only_read = all(other.reads or other.spec.max_staleness is not None for other in other_calls)
-        if target.name not in polled_names and only_read and not has_other_source:
-            yield from (_accepted_by(other) for other in other_calls if other.spec.max_staleness is not None)
+        other_calls = [call for call in calls_to(target) if call.caller is not job]
+        others_only_read = all(call.reads or call.spec.max_staleness is not None for call in other_calls)
+        if target.name not in polled_names and others_only_read and not has_other_source:
+            yield from (_accepted_by(call) for call in other_calls if call.spec.max_staleness is not None)
 
 
 def _accepted_by(call: Call) -> tuple[float, str, Related]:
@@ -263,9 +273,11 @@ def _is_notified(call: Call) -> bool:
 def _filled_only_by(call: Call, every: float) -> list[Component]:
     """Return the components that the caller writes, and that nobody else writes more often than `every`."""
     targets = (target for own_call in call.caller.calls if own_call.writes for target in own_call.targets)
-    # Where others write sooner, the poll only repairs what they missed.
-    return [
-        target
-        for target in targets
-        if not any(write.caller is not call.caller and (_interval(write) or 0.0) < every for write in writes_to(target))
-    ]
+    filled = []
+    for target in targets:
+        other_writes = (write for write in writes_to(target) if write.caller is not call.caller)
+        # Where others write sooner, the poll only repairs what they missed. A write with no interval is immediate.
+        others_write_sooner = any((_interval(write) or 0.0) < every for write in other_writes)
+        if not others_write_sooner:
+            filled.append(target)
+    return filled

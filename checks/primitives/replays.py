@@ -100,23 +100,18 @@ def log_not_replayable(system: System, analyses: Analyses) -> Iterator[Finding]:
         projections: {order-history: {from: events/orders, to: history, rebuildable: true}}
     """
     # Each entry is (name, what is rebuilt, source topic, element that reads it, field that declares the rebuild).
-    rebuilds: list[tuple[str, str, Topic | None, Element, str]] = [
-        (
-            name,
-            str(spec.to),
-            system.topics.get(str(spec.source)),
-            Element(system, name, ("projections", name), spec),
-            "rebuildable",
-        )
-        for name, spec in system.manifest.projections.items()
-        if spec.rebuildable
-    ]
-    rebuilds += [
-        (consume.consumer.name, consume.consumer.name, consume.topic, consume, "replay") for consume in _replays(system)
-    ]
+    rebuilds: list[tuple[str, str, Topic | None, Element, str]] = []
+    for name, spec in system.manifest.projections.items():
+        if spec.rebuildable:
+            projection = Element(system, name, ("projections", name), spec)
+            rebuilds.append((name, str(spec.to), system.topics.get(str(spec.source)), projection, "rebuildable"))
+    for consume in _replays(system):
+        service_name = consume.consumer.name  # an event-sourced service rebuilds its own state
+        rebuilds.append((service_name, service_name, consume.topic, consume, "replay"))
+
     for name, target, topic, reader, field in rebuilds:
         history = None if topic is None else _history_of(topic, analyses)
-        if topic is None or history is None or _is_saved(system, {name, target, topic.name}, history.value):
+        if topic is None or history is None or _has_recent_snapshot(system, {name, target, topic.name}, history.value):
             continue
         retention = history.value
         missed = f"events older than {show(retention, 's')}" if retention else "consumed events"
@@ -146,7 +141,7 @@ def _history_of(topic: Topic, analyses: Analyses) -> SettingValue | None:
     return expiry_of(topic, analyses.measures)
 
 
-def _is_saved(system: System, targets: set[str], within: float) -> bool:
+def _has_recent_snapshot(system: System, targets: set[str], within: float) -> bool:
     """Return whether a snapshot or backup of one of the targets is taken at least every `within` seconds."""
     intervals = []
     for snapshot in system.manifest.snapshots.values():

@@ -57,7 +57,11 @@ def _is_final_write(call: Call) -> bool:
 
 
 def _application_fills_copy(call: Call, copy: Component, source: Component) -> bool:
-    """Return whether the application itself keeps the copy up to date, because the store has no log that could."""
+    """Return whether the write is how the replica is kept up to date, rather than a mistake.
+
+    That is background work on a replica that built-in replication can't feed: object storage, a store with another data
+    model than its source, or one that gets whole copies from a job.
+    """
     models = {stated(store.spec, "model") for store in (copy, source)} - {None}
     caller = call.caller
     in_background = isinstance(caller, Job) or bool(caller.consumes) or not call.follows_request
@@ -69,7 +73,12 @@ def _ships_a_copy(call: Call, copy: Component, source: Component) -> bool:
     if not isinstance(call.caller, Job) or stated(copy.spec, "replication.mode") not in (None, "none"):
         return False
     size = stated(copy.spec, "size") or stated(source.spec, "size")
-    return is_search_index(copy) or bool(size and (stated(call.spec, "payload") or 0) >= size)
+    if is_search_index(copy):
+        return True
+    if not size:
+        return False
+    payload = stated(call.spec, "payload") or 0
+    return bool(payload >= size)
 
 
 @check(
@@ -382,10 +391,15 @@ def conflict_resolution_undeclared(store: Datastore, analyses: Analyses) -> Iter
 
 def _is_written_in_one_region(store: Datastore, writers: list[Call], analyses: Analyses) -> bool:
     """Return whether all writers of a multi-region store stay in one region, so that the other leaders only wait."""
-    regions = analyses.geography.regions
-    if len(regions(store)) < 2 or not all(call.spec.locality != "any" and regions(call.caller) for call in writers):
+    regions_of = analyses.geography.regions
+    if len(regions_of(store)) < 2:
         return False
-    return len({region for call in writers for region in regions(call.caller)}) == 1
+    writer_regions: set[str] = set()
+    for call in writers:
+        if call.spec.locality == "any" or not regions_of(call.caller):
+            return False  # this write may go to any region
+        writer_regions.update(regions_of(call.caller))
+    return len(writer_regions) == 1
 
 
 @check(
@@ -436,42 +450,46 @@ def acknowledged_write_not_durable(store: Datastore, analyses: Analyses) -> Iter
         system: {name: shop}
         datastores: {orders: {rpo: 5s, durability: {acknowledged_after: os, fsync_every: 1s}}}
     """
-    acknowledged, field, cause = _acknowledgement(store, analyses)
+    acknowledged_after, field, cause = _acknowledgement(store, analyses)
     commit = analyses.measures.setting(store, "synchronous_commit")
-    waits = commit is None or flag(commit.value) is not False  # without it, PostgreSQL waits for no standby either
+    # With that setting off, PostgreSQL waits for no standby either.
+    commit_waits = commit is None or flag(commit.value) is not False
     # The single standby of MySQL or MariaDB on RDS only mirrors the disk, so it lacks unsynced writes too.
     is_rds_mysql_pair = runs(store, "rds") and runs(store, "mysql", "mariadb") and store.spec.nodes == 2
-    if (
-        waits
-        and waits_for_a_copy(store, analyses)
-        and not (is_rds_mysql_pair and stated(store.spec, "replication.mode") == "sync")
-    ):
-        raise NotApplicable
-    allowed = min(
-        (rpo for kind in ("instance", "host", "zone") if (rpo := rpo_of(store, kind)) is not None), default=None
-    )
-    if acknowledged is None and allowed is not None and (allowed == 0 or _sync_interval(store) > allowed):
-        yield from _early_ack_setting_findings(store, allowed, analyses)
+    if commit_waits and waits_for_a_copy(store, analyses):
+        only_mirrors_disk = is_rds_mysql_pair and stated(store.spec, "replication.mode") == "sync"
+        if not only_mirrors_disk:
+            raise NotApplicable  # a replica has every acknowledged write
+
+    rpos = [rpo_of(store, kind) for kind in ("instance", "host", "zone")]
+    rpo = min((seconds for seconds in rpos if seconds is not None), default=None)
+    # If the manifest doesn't say when writes are acknowledged, the technology's settings may.
+    if acknowledged_after is None and rpo is not None and (rpo == 0 or _sync_interval(store) > rpo):
+        yield from _early_ack_setting_findings(store, rpo, analyses)
         return
-    if acknowledged not in ("memory", "os"):
+
+    if acknowledged_after not in ("memory", "os"):
         raise NotApplicable
-    if allowed is None:
+    if rpo is None:
         raise Unknown("rpo")
-    every = stated(store.spec, "durability.fsync_every")
-    if every is None and allowed > 0:
+    sync_period = stated(store.spec, "durability.fsync_every")
+    if sync_period is None and rpo > 0:
         raise Unknown("durability.fsync_every")
-    if every is not None and every <= allowed:
+    if sync_period is not None and sync_period <= rpo:
         return
-    lost_text = f"the last {show(every, 's')} of acknowledged writes" if every else "recently acknowledged writes"
+
+    lost_text = (
+        f"the last {show(sync_period, 's')} of acknowledged writes" if sync_period else "recently acknowledged writes"
+    )
     yield Finding(
         at=store,
         field=field,
-        message=f"If '{store.label}' crashes, it loses {lost_text} (`{cause}`), but its RPO is {show(allowed, 's')}",
+        message=f"If '{store.label}' crashes, it loses {lost_text} (`{cause}`), but its RPO is {show(rpo, 's')}",
         summary=f"'{store.label}' can lose acknowledged writes",
-        exposure=every / allowed if every and allowed else None,
+        exposure=sync_period / rpo if sync_period and rpo else None,
         evidence=(
-            *((Evidence("time between syncs", every, "s"),) if every is not None else ()),
-            Evidence("rpo", allowed, "s"),
+            *((Evidence("time between syncs", sync_period, "s"),) if sync_period is not None else ()),
+            Evidence("rpo", rpo, "s"),
         ),
         formula="time between syncs <= rpo",
         remedy=(
@@ -501,35 +519,44 @@ def _acknowledgement(store: Datastore, analyses: Analyses) -> tuple[str | None, 
 def _sync_interval(store: Datastore) -> float:
     """Return the seconds between two syncs to disk of a store that acknowledges early, or 0 if unknown."""
     setting = named_setting(store, "index.translog.sync_interval", "innodb_flush_log_at_timeout")
-    return float(stated(store.spec, "durability.fsync_every") or (setting and time(setting.value)) or 0.0)
+    if declared := stated(store.spec, "durability.fsync_every"):
+        return float(declared)
+    if not setting:
+        return 0.0
+    return float(time(setting.value) or 0.0)
 
 
 def _early_ack_setting_findings(store: Datastore, allowed: float, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding for each declared setting that acknowledges writes early, beyond the RPO `allowed`."""
-    gap = missing(store, "DurableWrite", "writes", analyses)
-    if gap is None or gap.said is None or runs(store, "redis", "valkey"):  # LIM131 covers Redis and Valkey
+    durability_gap = missing(store, "DurableWrite", "writes", analyses)
+    if durability_gap is None:
+        raise NotApplicable  # writes are durable
+    is_only_a_default = durability_gap.said is None
+    if is_only_a_default or runs(store, "redis", "valkey"):  # LIM131 covers Redis and Valkey
         raise NotApplicable
-    yield from (_early_ack_finding(store, setting, allowed) for setting in gap.declared)
+    yield from (_early_ack_finding(store, setting, allowed) for setting in durability_gap.declared)
 
 
-def _early_ack_finding(store: Datastore, gap: Missing, allowed: float) -> Finding:
-    settings = {str(gap.key): gap.fix, **gap.changes}
-    message = f"'{store.label}' must not lose any writes (RPO 0), but with {gap.cause}, {gap.otherwise}"
-    if allowed:
+def _early_ack_finding(store: Datastore, gap: Missing, rpo: float) -> Finding:
+    """Return the finding for a setting (`gap`) that acknowledges writes before they are durable."""
+    consequence = gap.otherwise
+    durable_settings = {str(gap.key): gap.fix, **gap.changes}
+    message = f"'{store.label}' must not lose any writes (RPO 0), but with {gap.cause}, {consequence}"
+    if rpo:
         message = (
-            f"'{store.label}' has an RPO of {show(allowed, 's')} but syncs only {show_every(_sync_interval(store))}. "
-            f"With {gap.cause}, {gap.otherwise}"
+            f"'{store.label}' has an RPO of {show(rpo, 's')} but syncs only {show_every(_sync_interval(store))}. "
+            f"With {gap.cause}, {consequence}"
         )
     return Finding(
         at=store,
         field=gap.field,
         message=message,
         summary=f"'{store.label}' can lose acknowledged writes",
-        evidence=(Evidence("rpo", allowed, "s"),),
+        evidence=(Evidence("rpo", rpo, "s"),),
         formula="time between syncs <= rpo",
         remedy="Acknowledge writes only once they are durable: "
-        + set_settings(store, settings)
+        + set_settings(store, durable_settings)
         + "."
-        + advise_spare_replica_first(store, settings),
-        related=(Related(store, "sets the RPO" if allowed else "allows no data loss", "rpo"),),
+        + advise_spare_replica_first(store, durable_settings),
+        related=(Related(store, "sets the RPO" if rpo else "allows no data loss", "rpo"),),
     )

@@ -146,9 +146,9 @@ def retry_without_backoff(call: Call, analyses: Analyses) -> Iterator[Finding]:
 def _only_fails_over(call: Call) -> bool:
     """Return whether only a refused connection is retried, once or once for each other target, which adds no load."""
     count = attempts(call)
-    return (
-        set(retried_on(call)) == {"connect"} and isinstance(count, Known) and count.value <= max(2, len(call.targets))
-    )
+    if set(retried_on(call)) != {"connect"} or not isinstance(count, Known):
+        return False
+    return count.value <= max(2, len(call.targets))
 
 
 def _attempts_phrase(call: Call) -> str:
@@ -298,7 +298,9 @@ def _few_fail_together(call: Call, analyses: Analyses) -> bool:
     if not isinstance(call.caller, Service) or call.trigger != "request" or isinstance(rate, Unknown):
         return False
     timeout = limit.value if isinstance(limit, Known) else 0.0
-    waiting = rate.value / rounds(call) * max(1.0, timeout)
+    calls_in_sequence = rounds(call)
+    seconds_waited = max(1.0, timeout)
+    waiting = rate.value / calls_in_sequence * seconds_waited  # Little's law
     return waiting <= HERD
 
 
@@ -403,7 +405,8 @@ def may_retry_forever(call: Call, analyses: Analyses) -> bool:
 def _can_wait(call: Call, analyses: Analyses) -> bool:
     """Return whether the call is background work that backs off, and so may be retried until an outage ends.
 
-    No request waits for it, no new work piles up, and its target is not external.
+    That is a service's timer, message handling or queued send, any call of a job, or a client's call with jitter. The
+    target must not be external.
     """
     caller = call.caller
     policy = given(call.spec.retries)
@@ -419,10 +422,11 @@ def _holds_a_request(call: Call, analyses: Analyses) -> bool:
     """Return whether a service keeps a request open during the call, unlike a client or a background worker."""
     if not isinstance(call.caller, Service):
         return False
-    answers_first = does(call.caller, "answers-before-its-work")
-    # If the workflow type is unknown, such long backoffs imply that no request is waiting.
-    if answers_first or (answers_first is None and gets_rare(call)):
+    responds_before_work = does(call.caller, "answers-before-its-work")  # None if that depends on an unset mode
+    if responds_before_work:
         return False
+    if responds_before_work is None and gets_rare(call):
+        return False  # its backoff grows so long that no request can be waiting
     return call.follows_request and not is_worker(call.caller, analyses)
 
 
@@ -433,7 +437,11 @@ def is_patient(call: Call, analyses: Analyses) -> bool:
 
 
 def severity_of_unlimited(call: Call, analyses: Analyses) -> Severity:
-    """Return the severity of a call whose retries never end."""
+    """Return the severity of a call whose retries never end.
+
+    It is info if they add little load, and an error if nothing limits that load and they block a request or never
+    pause.
+    """
     policy = given(call.spec.retries)
     is_pausing_worker = is_worker(call.caller, analyses) and (policy.base or 0) >= PAUSE
     if is_patient(call, analyses) or confines_retries(call) or is_pausing_worker:
@@ -460,11 +468,18 @@ def _deadline(call: Call, analyses: Analyses) -> Known[float] | Unknown:
     caller = call.caller
     deadline = analyses.retries.deadline_of(call)
     flows = [flow for flow in caller.entered_by if request_makes(call, flow) is not False]
-    if flows and all(isinstance(outer.caller, Client) for outer in calls_to(caller) if may_cause(outer, call)):
-        network_limit = max(min(map(longest_wait, flow.through), default=math.inf) for flow in flows)
-        caller_limit = deadline.value if isinstance(deadline, Known) else math.inf
-        if network_limit < caller_limit and not getattr(caller, "consumes", ()):
-            return Known(float(network_limit))
+    if not flows:
+        return deadline
+    only_clients_call = all(isinstance(outer.caller, Client) for outer in calls_to(caller) if may_cause(outer, call))
+    if not only_clients_call:
+        return deadline
+
+    # Each flow ends at the shortest timeout on its way, and the work is useful while any flow still waits.
+    flow_limits = [min(map(longest_wait, flow.through), default=math.inf) for flow in flows]
+    network_limit = max(flow_limits)
+    caller_limit = deadline.value if isinstance(deadline, Known) else math.inf
+    if network_limit < caller_limit and not getattr(caller, "consumes", ()):
+        return Known(float(network_limit))
     return deadline
 
 
@@ -511,55 +526,79 @@ def _outlasting_retry_findings(call: Call, attempt_count: float, analyses: Analy
     """Yield a finding if all attempts of the call together take longer than its callers wait."""
     if not call.follows_request or _is_cancelled(first_with_same_causes(call)):
         raise NotApplicable
-    limit = need(call, _deadline(call, analyses))
-    if limit == math.inf:
+    deadline = need(call, _deadline(call, analyses))
+    if deadline == math.inf:
         raise NotApplicable
     attempt_timeout = need(call, try_limit(call))
     total_time = analyses.retries.horizon(call)
     waiting = waits(call)
     pauses = waiting.value if isinstance(waiting, Known) else 0.0
-    if attempt_timeout == math.inf or has_deadline(call) or not (_fails_slowly(call) or pauses > limit):
+    if attempt_timeout == math.inf or has_deadline(call):
         return
-    horizon = total_time.value if isinstance(total_time, Known) else attempt_count * attempt_timeout
-    if horizon <= limit:
-        need(call, total_time)
+    can_take_long = _fails_slowly(call) or pauses > deadline
+    if not can_take_long:
         return
+    # If the backoff is unknown, the attempts alone give a lower bound.
+    duration = total_time.value if isinstance(total_time, Known) else attempt_count * attempt_timeout
+    if duration <= deadline:
+        need(call, total_time)  # raises Unknown, because a lower bound can't prove that the attempts fit
+        return
+    yield _outlasting_retry_finding(call, attempt_count, attempt_timeout, pauses, duration, deadline, analyses)
+
+
+def _outlasting_retry_finding(
+    call: Call,
+    attempt_count: float,
+    attempt_timeout: float,
+    pauses: float,
+    duration: float,
+    deadline: float,
+    analyses: Analyses,
+) -> Finding:
+    """Return the finding for retries that go on after the callers have given up. All times are in seconds."""
     pause_text = f" + {show(pauses, 's')} backoff" if pauses else ""
     calculation = f"{show(attempt_count, 'attempts')} x {show(attempt_timeout, 's')}{pause_text}"
-    duration_text = f"up to {show(horizon, 's')} ({calculation})"
-    fewer_attempts = _attempts_that_fit(call, attempt_count, attempt_timeout, limit)
+    duration_text = f"up to {show(duration, 's')} ({calculation})"
+    fewer_attempts = _attempts_that_fit(call, attempt_count, attempt_timeout, deadline)
     caller = call.caller.label
     target = name_targets(call)
-    is_narrow = horizon - attempt_timeout < limit and horizon <= NARROW * limit
-    mostly_fails_fast = AMBIGUOUS.isdisjoint(retried_on(call)) and pauses <= limit  # a refused connection takes no time
-    is_mild = is_narrow or mostly_fails_fast or confines_retries(call)
-    yield Finding(
+
+    last_attempt_starts_in_time = duration - attempt_timeout < deadline
+    overruns_slightly = last_attempt_starts_in_time and duration <= NARROW * deadline
+    retries_only_rejections = AMBIGUOUS.isdisjoint(retried_on(call))  # such as a refused connection, which is instant
+    mostly_fails_fast = retries_only_rejections and pauses <= deadline
+    is_mild = overruns_slightly or mostly_fails_fast or confines_retries(call)
+    return Finding(
         at=call,
         field="retries.attempts",
         severity=INFO if is_mild else WARNING,
         message=(
             f"'{caller}' keeps retrying {target} for {duration_text}, "
-            f"but its own callers time out after {show(limit, 's')}"
+            f"but its own callers time out after {show(deadline, 's')}"
         ),
         summary=f"'{caller}' retries {target} after callers time out",
-        exposure=horizon / limit if limit else None,
+        exposure=duration / deadline if deadline else None,
         evidence=(
             Evidence("attempts", attempt_count),
             Evidence("time limit of a try", attempt_timeout, "s"),
             Evidence("longest waits", pauses, "s"),
-            Evidence("all tries", horizon, "s"),
-            Evidence("callers give up after", limit, "s"),
+            Evidence("all tries", duration, "s"),
+            Evidence("callers give up after", deadline, "s"),
         ),
         formula="total time = attempts x timeout per attempt + maximum backoff",
-        clears=(fewer_attempts,) if attempt_timeout <= limit else (),
-        remedy=_remedy_for_outlasting(call, fewer_attempts, attempt_timeout, limit, analyses),
+        clears=(fewer_attempts,) if attempt_timeout <= deadline else (),
+        remedy=_remedy_for_outlasting(call, fewer_attempts, attempt_timeout, deadline, analyses),
     )
 
 
 def _remedy_for_outlasting(
     call: Call, fewer_attempts: Clear, attempt_timeout: float, limit: float, analyses: Analyses
 ) -> Remedy:
-    """Return advice that fits all attempts into `limit` seconds. It keeps a retry if no layer above has one."""
+    """Return advice that fits all attempts into `limit` seconds.
+
+    It prefers fewer attempts, unless that leaves no retry at any layer. Next come a shorter timeout for this call and
+    longer ones for its callers. Propagating the deadline is always an alternative.
+    """
     propagate = (
         "Propagate the caller's deadline and stop retrying when it expires ("
         + quoted_edit("deadline: propagated")
@@ -567,14 +606,17 @@ def _remedy_for_outlasting(
     )
     reason = f"so all attempts fit within {show(limit, 's')}"
     outer_calls = calls_that_wait_for(call)
+
     keeps_a_retry = fewer_attempts.text != "1" or _is_retried_above(first_with_same_causes(call))
     if attempt_timeout <= limit and keeps_a_retry:
         return either(
             "Set `retries.attempts` to " + edit("retries.attempts", fewer_attempts.text) + f", {reason}", propagate
         )
+
     advice = timeout_advice(analyses)
     if shorter := advice.shorten((call,), limit):
         return either(shorter.explained(f", {reason}", "raise the callers' timeouts instead"), propagate)
+
     # Where a gateway in front gives up first, it does not help that the callers wait longer.
     caller_deadline = analyses.retries.deadline_of(call)
     is_limit_of_callers = isinstance(caller_deadline, Known) and caller_deadline.value == limit
@@ -591,12 +633,13 @@ def _is_retried_above(call: Call) -> bool:
 def _attempts_that_fit(call: Call, attempt_count: float, attempt_timeout: float, limit: float) -> Clear:
     """Return the change to the most attempts that fit into `limit` seconds."""
     policy = call.spec.retries
+
+    def duration_of(count: int) -> float:
+        return longest_duration(count, attempt_timeout, total_wait(policy, count))
+
     # The total time grows with the attempts, so a binary search finds how many fit.
-    fewer = range(1, int(attempt_count))
-    # Always keep the first attempt, even if it doesn't fit.
-    count = max(
-        1, bisect_right(fewer, limit, key=lambda n: longest_duration(n, attempt_timeout, total_wait(policy, n)))
-    )
+    fitting_count = bisect_right(range(1, int(attempt_count)), limit, key=duration_of)
+    count = max(1, fitting_count)  # the first attempt stays, even if it doesn't fit
     return Clear("retries.attempts", count, str(count), INFO)
 
 

@@ -21,7 +21,6 @@ from archlint.plugin import (
     Evidence,
     Finding,
     Iterator,
-    Known,
     Lock,
     NotApplicable,
     Related,
@@ -75,10 +74,10 @@ def global_lock(lock: Lock, analyses: Analyses) -> Iterator[Finding]:
     """
     components = lock.system.components
     holders = [components[name] for name in given(lock.spec.holders) if name in components]
-    for holder in sorted(analyses.requests.dependants(holders), key=lambda component: component.label):
-        name = holder.name
-        cells = present(stated(holder.spec, "cells.count")) if isinstance(holder, Service) else None
-        if not _has_cells(holder):
+    for dependant in sorted(analyses.requests.dependants(holders), key=lambda component: component.label):
+        name = dependant.name
+        cells = present(stated(dependant.spec, "cells.count")) if isinstance(dependant, Service) else None
+        if not _has_cells(dependant):
             continue
         if name not in given(lock.spec.holders) and any(map(_has_cells, holders)):
             continue  # report a dependant only if no holder has cells itself
@@ -89,14 +88,14 @@ def global_lock(lock: Lock, analyses: Analyses) -> Iterator[Finding]:
             at=lock,
             field="scope",
             message=(
-                f"{all_cells} of '{holder.label}' share the '{lock.name}' lock (`scope: global`), "
+                f"{all_cells} of '{dependant.label}' share the '{lock.name}' lock (`scope: global`), "
                 f"so a holder that hangs in one cell blocks the others{duration_text}"
             ),
-            summary=f"one lock can block all '{holder.label}' cells",
+            summary=f"one lock can block all '{dependant.label}' cells",
             remedy=(
                 "Use separate locks in each cell, for example one per tenant (" + quoted_edit("scope: tenant") + ")."
             ),
-            related=(Related(holder, "has cells", "cells" if cells else "tenancy.isolation"),),
+            related=(Related(dependant, "has cells", "cells" if cells else "tenancy.isolation"),),
             key=name,
         )
 
@@ -155,32 +154,35 @@ def consensus_on_the_data_path(store: Datastore, analyses: Analyses) -> Iterator
     """
     name = technology_of(store)
     technology = analyses.knowledge.technology(name) if name else None
-    tested = [
+    benchmarks = [
         limit
         for limit in (technology.limits if technology else ())
         if limit.measure == "write_rate" and limit.kind == "tested"
     ]
+
     locks = [lock for lock in store.system.locks.values() if lock.spec.store == store.name]
+    # Taking a lock is a write, and a declared write load already includes those.
     lock_rate = 0.0 if stated(store.spec, "load.writes") is not None else sum(lock.spec.rate or 0.0 for lock in locks)
-    writes = Known(max(analyses.load.access_at_least(store, "writes"), lock_rate))
-    if not tested or not writes.value or stated(store.spec, "capacity.writes") is not None:
+    write_rate = max(analyses.load.access_at_least(store, "writes"), lock_rate)
+    if not benchmarks or not write_rate or stated(store.spec, "capacity.writes") is not None:
         raise NotApplicable  # LAW130 checks a declared capacity
-    highest_tested = max(tested, key=lambda limit: limit.value)
-    if not exceeds(writes.value, highest_tested.value):
+    highest_tested = max(benchmarks, key=lambda limit: limit.value)
+    if not exceeds(write_rate, highest_tested.value):
         return
+
     calls = [edge.item for edge in store.incoming if isinstance(edge.item, Call) and edge.item.writes]
     wait_text = f". Operations on the '{locks[0].name}' lock queue behind these writes" if locks else ""
     assert technology is not None
     yield Finding(
         at=calls[0] if calls else store,
         message=(
-            f"Writes to '{store.label}' reach {show(writes.value, '/s')} at peak and each needs a quorum, but "
+            f"Writes to '{store.label}' reach {show(write_rate, '/s')} at peak and each needs a quorum, but "
             f"the highest known benchmark for {technology.name} is {show(highest_tested.value, '/s')}{wait_text}"
         ),
         summary=f"'{store.label}' exceeds its tested write rate",
         source=cite_limit(highest_tested, is_verified=highest_tested.is_verified),
-        exposure=writes.value / highest_tested.value,
-        evidence=(Evidence("writes at peak", writes.value, "/s"), Evidence("tested", highest_tested.value, "/s")),
+        exposure=write_rate / highest_tested.value,
+        evidence=(Evidence("writes at peak", write_rate, "/s"), Evidence("tested", highest_tested.value, "/s")),
         formula="writes at peak <= highest tested rate",
         remedy=f"Move this data to a database. Use '{store.label}' only for leader election, locks and configuration.",
         related=(
@@ -232,11 +234,12 @@ def cross_partition_transaction(transaction: Transaction, analyses: Analyses) ->
     """
     from archlint.analysis.primitives.forwarding import only_call
 
-    by_store: dict[str, list[str]] = {}
+    steps_by_store: dict[str, list[str]] = {}
     for step in transaction.steps:
+        # A step on a service that makes exactly one write counts for the target of that write.
         write = only_call(transaction.system.components.get(str(step.on)), "write")
-        by_store.setdefault(write.name if write else str(step.on), []).append(step.do)
-    for name, steps in by_store.items():
+        steps_by_store.setdefault(write.name if write else str(step.on), []).append(step.do)
+    for name, steps in steps_by_store.items():
         store: Element | None = transaction.system.components.get(name)
         if len(steps) < 2 or not isinstance(store, Datastore | Cache) or not _commits_each_partition_alone(store):
             continue

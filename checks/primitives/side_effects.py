@@ -52,10 +52,10 @@ def _has_external_effect(call: Call) -> bool:
     if not isinstance(call.target, Service):
         return _goes_to_external(call)
     onward = call.target.calls
-    repeats = any(
+    makes_unsafe_external_write = any(
         _goes_to_external(next_call) and next_call.writes and next_call.spec.idempotency == NONE for next_call in onward
     )
-    return repeats and not any(map(_keeps_a_record, onward))
+    return makes_unsafe_external_write and not any(map(_keeps_a_record, onward))
 
 
 def _goes_to_external(call: Call) -> bool:
@@ -191,12 +191,15 @@ def _late_record(call: Call) -> LateRecord | None:
     Return None if there is none, or if an earlier write already records the side effect.
     """
     for calls, writes in _requests_with_records(call.caller):
-        later = [write for write in writes if ends_before(call, write)] if call in calls else []
+        if call not in calls:
+            continue
+        later = [write for write in writes if ends_before(call, write)]
         if not later:
             continue
         from archlint.analysis.primitives.records import verdict_of_earlier_writes
 
-        verdict = verdict_of_earlier_writes([write for write in writes if write not in later], call, later)
+        earlier = [write for write in writes if write not in later]
+        verdict = verdict_of_earlier_writes(earlier, call, later)
         if not isinstance(verdict, Protection):
             return LateRecord(later[0], verdict)
     return None
@@ -205,8 +208,12 @@ def _late_record(call: Call) -> LateRecord | None:
 @once
 def _requests_with_records(caller: Caller) -> list[tuple[set[Call], list[Call]]]:
     """Return the calls of each kind of request that writes a store, and those writes."""
-    requests = ((set(calls), list(filter(_keeps_a_record, calls))) for calls in made_together(caller.calls))
-    return [(calls, writes) for calls, writes in requests if writes]
+    requests = []
+    for calls in made_together(caller.calls):
+        writes = list(filter(_keeps_a_record, calls))
+        if writes:
+            requests.append((set(calls), writes))
+    return requests
 
 
 def _keeps_a_record(call: Call) -> bool:

@@ -94,19 +94,25 @@ def stampede_unprotected(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
         return
     if not _loses_entries(cache):
         raise NotApplicable
+
     rate: Any = hottest_reads(cache, analyses.load)
     time = stated(cache.spec, "regeneration")
     if time is None and rate is not None and cache.backed_by is not None:
         time = usual_time(cache.backed_by)
     if rate is None and time is not None and _is_seldom_read(cache, time, analyses):
         return
+
     is_quantified = rate is not None and time is not None
-    if is_quantified and not exceeds(rate * time, 1.0):
+    if is_quantified:
+        concurrent_rebuilds = rate * time
+        if not exceeds(concurrent_rebuilds, 1.0):
+            return
+    elif rate == 0:
         return
-    if not is_quantified and rate == 0:
-        return
-    if not is_quantified and protection is None and (rate is not None or time is not None):
+    elif protection is None and (rate is not None or time is not None):
+        # One of the two numbers is known, so ask for the other.
         raise Unknown(*(name for name, value in (("hottest_key", rate), ("regeneration", time)) if value is None))
+
     summary = f"cache stampede risk on '{cache.label}'"
     event = f"When the hottest entry in '{cache.label}' expires,"
     if is_quantified:
@@ -147,9 +153,9 @@ def stampede_unprotected(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
 def _loses_entries(cache: Cache) -> bool:
     """Return whether entries of the cache expire or are removed, so that requests must rebuild them."""
     never_expires = ttl_of(cache) == math.inf
-    if never_expires and (
-        cache.spec.invalidation in (None, "none") or cache.spec.strategy in ("write-through", "write-back")
-    ):
+    never_invalidates = cache.spec.invalidation in (None, "none")
+    updates_in_place = cache.spec.strategy in ("write-through", "write-back")
+    if never_expires and (never_invalidates or updates_in_place):
         return False
     return cache.spec.invalidation == "explicit" or not is_kept_fresh(cache)
 

@@ -148,6 +148,8 @@ def no_timeout(call: Call | Publish, analyses: Analyses) -> Iterator[Finding]:
         return
     if by_client and timeout is None:
         raise NotApplicable
+
+    # The timeout is unset (None) or disabled, but a network, the caller's own time limit or an SDK may end the wait.
     in_background_job = call.follows_request and escapes_request_limit(call)
     if _ends_by_a_network(call, analyses):
         return
@@ -157,32 +159,34 @@ def no_timeout(call: Call | Publish, analyses: Analyses) -> Iterator[Finding]:
     if timeout is None and (client := _client_timeout(call, analyses)) is not None:
         yield _client_timeout_finding(call, client, analyses)
         return
-    caller = call.caller.label
-    target = name_targets(call)
+
     wait_text, short_wait_text = _wait_limit_phrases(call, analyses)
-    work = "a background job" if in_background_job else "each request"
-    if timeout is not None:
-        if by_client:
-            waiting = "the client waits"
-        elif by_job:
-            waiting = "the job waits"
-        else:
-            waiting = f"{work} waits"
-        zero = " (0 disables it)" if timeout == 0 else ""
-        message = f"'{caller}' calls {target} with no timeout{zero}. If {target} hangs, {waiting} {wait_text}"
-    else:
-        message = f"'{caller}' doesn't set a timeout for {target}. If {target} hangs, {work} may wait {wait_text}"
     spreads = timeout is not None and _hang_spreads(call, analyses)
     yield Finding(
         at=call,
         field="timeout",
         severity=INFO if by_client or by_job else _severity(call.caller, analyses, spreads=spreads),
-        message=message,
-        summary=_wait_summary(caller, short_wait_text, target),
+        message=_no_timeout_message(call, wait_text, in_background_job=in_background_job),
+        summary=_wait_summary(call.caller.label, short_wait_text, name_targets(call)),
         unstated="" if timeout is not None else "timeout",
         question=timeout is None,
         remedy=_remedy(call, analyses),
     )
+
+
+def _no_timeout_message(call: Call, wait_text: str, *, in_background_job: bool) -> str:
+    """Return the message for a call whose timeout is unset or disabled. `wait_text` is a phrase such as "forever"."""
+    caller = call.caller.label
+    target = name_targets(call)
+    waiter = "a background job" if in_background_job else "each request"
+    if call.spec.timeout is None:
+        return f"'{caller}' doesn't set a timeout for {target}. If {target} hangs, {waiter} may wait {wait_text}"
+    if isinstance(call.caller, Client):
+        waiter = "the client"
+    elif isinstance(call.caller, Job):
+        waiter = "the job"
+    zero = " (0 disables it)" if call.spec.timeout == 0 else ""
+    return f"'{caller}' calls {target} with no timeout{zero}. If {target} hangs, {waiter} waits {wait_text}"
 
 
 def _client_timeout(call: Call, analyses: Analyses) -> Bound | None:
@@ -197,36 +201,39 @@ def _wait_summary(caller: str, wait: str, target: str) -> str:
     return f"'{caller}' may wait {wait} for {target}"
 
 
-def _client_timeout_finding(call: Call, client: Bound, analyses: Analyses) -> Finding:
+def _client_timeout_finding(call: Call, sdk_limit: Bound, analyses: Analyses) -> Finding:
     """Return the finding for a call with only its SDK's timeout. It is a question if the caller can wait that long."""
     retries = client_retries(call)
     attempts = retries.default.value if retries is not None and retries.setting is None else 1.0
-    total = client.amount * float(attempts)
+    total_wait = sdk_limit.amount * float(attempts)
     limit = run_limit(call.caller, analyses.measures)
-    allowed = math.inf if limit is None else limit.seconds
+    caller_limit = math.inf if limit is None else limit.seconds
+
     caller = call.caller.label
     target = name_targets(call)
     per_attempt = f" on each of {show(float(attempts))} attempts" if attempts != 1 else ""
-    sdk_timeout = show(client.amount, "s")
+    sdk_timeout = show(sdk_limit.amount, "s")
     message = f"'{caller}' doesn't set a timeout for {target}, so the SDK waits {sdk_timeout}{per_attempt}"
-    if total > allowed:
-        message += f". '{caller}' hits its own {show(allowed, 's')} time limit first"
+    if total_wait > caller_limit:
+        message += f". '{caller}' hits its own {show(caller_limit, 's')} time limit first"
     else:
-        message += f". If {target} hangs, each request waits {show(total, 's')}"
+        message += f". If {target} hangs, each request waits {show(total_wait, 's')}"
+
     serves_users = bool(call.caller.entered_by or call.caller.incoming_calls) and call.follows_request
-    is_too_long = total > allowed or (serves_users and total > _LONGEST_REQUEST)
+    is_too_long = total_wait > caller_limit or (serves_users and total_wait > _LONGEST_REQUEST)
+    is_default = not sdk_limit.said
     return Finding(
         at=call,
         field="timeout",
         severity=INFO if isinstance(call.caller, Job) else WARNING,
         message=message,
-        summary=_wait_summary(caller, show(total, "s"), target),
+        summary=_wait_summary(caller, show(total_wait, "s"), target),
         unstated="timeout",
         question=not is_too_long,
         remedy=_remedy(call, analyses),
-        assumes="" if client.said else f"the SDK's default `{client.limit.key}`",
-        source=cite_limit(client.limit, is_verified=client.is_verified),
-        traits=default_trait_if(not client.said),
+        assumes=f"the SDK's default `{sdk_limit.limit.key}`" if is_default else "",
+        source=cite_limit(sdk_limit.limit, is_verified=sdk_limit.is_verified),
+        traits=default_trait_if(is_default),
     )
 
 
@@ -236,15 +243,15 @@ def _wait_limit_phrases(send: Call | Publish, analyses: Analyses) -> tuple[str, 
     A wait ends with the time limit of the function, or of the request that it is part of.
     """
     caller = send.owner
-    limit = run_limit(caller, analyses.measures)
+    function_limit = run_limit(caller, analyses.measures)
     in_request = (isinstance(send, Publish) or send.follows_request) and not escapes_request_limit(send)
     seconds = request_limit(caller) if in_request else math.inf
-    if limit is not None:
-        seconds = limit.seconds
+    if function_limit is not None:
+        seconds = function_limit.seconds
     if seconds == math.inf:
         return "forever", "forever"
     time = show(seconds, "s")
-    default = "default " if limit is not None and not limit.is_stated else ""
+    default = "default " if function_limit is not None and not function_limit.is_stated else ""
     return f"until '{caller.label}' reaches its {default}time limit of {time}", time
 
 
@@ -272,17 +279,21 @@ def _is_retried_while_it_waits(call: Call) -> bool:
 def _can_starve_others(call: Call, analyses: Analyses) -> bool:
     """Return whether requests waiting for the call can tie up workers that unrelated requests need."""
     holds_a_worker = stated(call.caller.spec, "capacity.concurrency") is not None and holds_a_slot(call)
-    shares_workers = holds_a_worker and not (call.is_hard and is_always_made(call))
-    return shares_workers and not is_held_apart(call, analyses.capacity, analyses.retries)
+    if not holds_a_worker:
+        return False
+    if call.is_hard and is_always_made(call):
+        return False  # every request needs this call, so there are no unrelated ones
+    waiting_is_limited = is_held_apart(call, analyses.capacity, analyses.retries)
+    return not waiting_is_limited
 
 
 def _publish_can_starve_others(publish: Publish, analyses: Analyses) -> bool:
     """Return whether requests waiting for the broker can tie up workers needed by requests that don't publish."""
-    messages = analyses.load.of_publish(publish)
-    if stated(publish.publisher.spec, "capacity.concurrency") is None or not isinstance(messages, Known):
+    message_rate = analyses.load.of_publish(publish)
+    if stated(publish.publisher.spec, "capacity.concurrency") is None or not isinstance(message_rate, Known):
         return False
-    waiting = requests_publishing(publish, messages.value)
-    return waiting > 0 and exceeds(analyses.load.at_least(publish.publisher), waiting)
+    publishing_request_rate = requests_publishing(publish, message_rate.value)
+    return publishing_request_rate > 0 and exceeds(analyses.load.at_least(publish.publisher), publishing_request_rate)
 
 
 def _remedy(call: Call, analyses: Analyses) -> Remedy:
@@ -291,8 +302,10 @@ def _remedy(call: Call, analyses: Analyses) -> Remedy:
     if not _can_starve_others(call, analyses):
         return either(timeout)
     concurrency = stated(call.caller.spec, "capacity.concurrency")
-    bulkhead = limit_waiting(call, int(FEW * concurrency), analyses)
-    return either(joined(". ", filter(None, (timeout, bulkhead))))
+    tolerated_share_of_workers = FEW
+    bulkhead = limit_waiting(call, int(tolerated_share_of_workers * concurrency), analyses)
+    steps = [step for step in (timeout, bulkhead) if step]
+    return either(joined(". ", steps))
 
 
 def _fallback_timeout_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:

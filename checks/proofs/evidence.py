@@ -197,14 +197,17 @@ def evidence_stale(system: System, analyses: Analyses, options: Age) -> Iterator
         services: {web: {replicas: 3, load_shedding: {policy: priority, proven: 2026-10-01}}}
         flows: {buy: {entry: web, slo: 99.9%}}
     """
-    dates = {
-        path: day
-        for path, control_dates in _dates_by_control(system).items()
-        if (day := control_dates.get("proven")) and ("failed" not in control_dates or control_dates["failed"] < day)
-    }
-    if not dates:
+    last_passed: dict[Path, datetime.date] = {}
+    for path, control_dates in _dates_by_control(system).items():
+        proven = control_dates.get("proven")
+        failed = control_dates.get("failed")
+        if proven and (failed is None or failed < proven):
+            last_passed[path] = proven
+    if not last_passed:
         raise NotApplicable
-    stale = {path: day for path, day in dates.items() if _is_stale_proof(system, path, day, analyses, options.days)}
+    stale = {
+        path: day for path, day in last_passed.items() if _is_stale_proof(system, path, day, analyses, options.days)
+    }
     for path in sorted(stale, key=lambda path: (stale[path], str(path))):
         name = _control_name(system, path)
         days = (analyses.today - stale[path]).days
@@ -233,23 +236,22 @@ def _is_stale_proof(system: System, path: Path, day: datetime.date, analyses: An
     if day == stated(system.manifest.verification, "game_day.proven"):
         return False  # the game day is what has to be repeated, and PRF030 reports it
     component = element.component
-    if (
-        component is None
-        or analyses.promises.concern(component)
-        or not analyses.promises.around(system).of_availability
-    ):
+    if component is None or analyses.promises.concern(component):
         return True
-    return (
-        path[-1] == "failover"
-        and stated(component.spec, "tier") != "best-effort"
-        and _serves_a_flow(component, analyses)
-    )
+    has_availability_slos = bool(analyses.promises.around(system).of_availability)
+    if not has_availability_slos:
+        return True  # nothing tells the important components from the others
+    # No SLO needs this component directly. Its failover still counts if a flow reaches it indirectly.
+    if path[-1] != "failover" or stated(component.spec, "tier") == "best-effort":
+        return False
+    return _serves_a_flow(component, analyses)
 
 
 def _serves_a_flow(component: Component, analyses: Analyses) -> bool:
     """Return whether a flow with an SLO reaches the component, including through messages or fallbacks."""
     waiting = [component]
     seen = {component}
+    # Search upstream, to callers and consumed topics. The list grows during the loop.
     for current in waiting:
         if current in analyses.promises.promised:
             return True
@@ -265,26 +267,37 @@ def _dates_by_control(system: System) -> dict[Path, dict[str, datetime.date]]:
     """Return the dates (`proven`, `failed`) of each control, by its path in the manifest."""
     by_path: dict[Path, dict[str, datetime.date]] = {}
     for path, day in dated_fields(system):
-        # Skip extension keys (`x-`). The second step is exempt, because it can be a component's name.
-        if path[-1] != "as_of" and not any(str(step).startswith("x-") for step in path[:1] + path[2:]):
-            by_path.setdefault(path[:-1], {})[str(path[-1])] = day
+        date_field = str(path[-1])
+        if date_field == "as_of":
+            continue  # the date of a measurement, not of a test
+        # The second step can be a component's name, which may start with `x-` too.
+        is_in_extension = any(str(step).startswith("x-") for step in path[:1] + path[2:])
+        if not is_in_extension:
+            by_path.setdefault(path[:-1], {})[date_field] = day
+
     for path, dates in by_path.items():
         # A game day or a restore test counts for the controls that it has exercised.
         proof_by_exercise = shown_at(system, path)
         if proof_by_exercise.holds and proof_by_exercise.proven is not None:
             dates["proven"] = proof_by_exercise.proven
-    test = by_path.get(("verification", "restore_test"), {})
-    if "failed" in test:
-        stores = [store for store in system.datastores.values() if verification_of(store, "restore_test") is not None]
-        proofs = [of_protection(store, "backup") for store in stores]
-        if proofs and all(proof.holds for proof in proofs):  # each of its stores was restored later
-            del test["failed"]
+    restore_test = by_path.get(("verification", "restore_test"), {})
+    if "failed" in restore_test and _were_all_tested_stores_restored(system):
+        del restore_test["failed"]  # later restores supersede the failure
     return by_path
 
 
+def _were_all_tested_stores_restored(system: System) -> bool:
+    """Return whether the restore test covers any datastores, and the latest restore of each one succeeded."""
+    stores = [store for store in system.datastores.values() if verification_of(store, "restore_test") is not None]
+    proofs = [of_protection(store, "backup") for store in stores]
+    return bool(proofs) and all(proof.holds for proof in proofs)
+
+
 def _control_name(system: System, path: Path) -> str:
-    """Return the name of the control at `path`, such as "the 'ledger' failover". List items have no name."""
-    kind = next((str(step) for step in reversed(path) if isinstance(step, str)), "a control").replace("_", " ")
+    """Return the name of the safeguard at `path`, such as "the 'ledger' failover"."""
+    keys = [step for step in path if isinstance(step, str)]  # without list indexes
+    kind = keys[-1].replace("_", " ") if keys else "a control"
     kind = {"chaos": "chaos scenario", "restore test": "restore", "dedupe": "deduplication"}.get(kind, kind)
+    # A component's path starts with its section and name: ("datastores", "ledger", "failover").
     component = system.components.get(str(path[1])) if len(path) > 1 else None
     return f"the {kind}" if component is None or kind == component.name else f"the '{component.label}' {kind}"

@@ -158,15 +158,17 @@ def load_test_below_surge(subject: Flow | Service, analyses: Analyses) -> Iterat
         raise NotApplicable
     if test.peak is None:
         raise Unknown("verification.load_test.peak")
+
     flows = _flows_tested_together(flow, test, analyses)
     needed = sum(analyses.surges.rate_of(member) for member in flows)
     tested = float(test.peak)
     daily_peak = sum(analyses.surges.peak_of(member) for member in flows)
-    if not exceeds(needed * _largest_cell(flow), tested) or _is_limited(flow, tested, daily_peak):
+    if not exceeds(needed * _share_of_largest_cell(flow), tested) or _is_limited(flow, tested, daily_peak):
         return
-    with_others = sum(analyses.surges.rate_of(member) for member in flows_of_load_test(flow, test.flow))
-    surge = needed / peak
-    detail = f" ({show(peak, '/s')} peak x {surge:g} surge)" if surge != 1 else ""
+
+    needed_by_all_flows = sum(analyses.surges.rate_of(member) for member in flows_of_load_test(flow, test.flow))
+    surge_factor = needed / peak
+    detail = f" ({show(peak, '/s')} peak x {surge_factor:g} surge)" if surge_factor != 1 else ""
     if len(flows) > 1:
         detail = " in total"
     names = listed_names([flow.name, *(member.name for member in flows if member is not flow)])
@@ -184,7 +186,7 @@ def load_test_below_surge(subject: Flow | Service, analyses: Analyses) -> Iterat
         clears=(Clear("peak", needed, show(needed, "/s"), WARNING),),
         remedy=(
             "Rerun the load test at a higher rate. Once it passes, set `peak` to "
-            + edit("peak", round_up(max(needed, with_others), "/s").text)
+            + edit("peak", round_up(max(needed, needed_by_all_flows), "/s").text)
             + "."
         ),
         related=(Related(flow, "must handle more than was tested", "peak"),),
@@ -231,20 +233,20 @@ def uniform_load(system: System, analyses: Analyses) -> Iterator[Finding]:
         raise NotApplicable
     if test.profile is None:
         raise Unknown("verification.load_test.profile")
-    split = next(_keyed_components(system), None)
-    if not is_uniform(test.profile) or split is None:
+    keyed = next(_keyed_components(system), None)
+    if not is_uniform(test.profile) or keyed is None:
         return
     yield Finding(
         at=Element(system, "load test", ("verification", "load_test"), test),
         field="profile",
-        message=f"The load test used a {test.profile} traffic profile, so it can't reveal hot keys in '{split.name}'",
-        summary=f"load test can't reveal hot keys in '{split.name}'",
+        message=f"The load test used a {test.profile} traffic profile, so it can't reveal hot keys in '{keyed.name}'",
+        summary=f"load test can't reveal hot keys in '{keyed.name}'",
         remedy=(
             "Rerun the test with recorded traffic, which includes the real hot keys ("
             + quoted_edit("profile: recorded-traffic")
             + ")."
         ),
-        related=(Related(split, "may have hot keys"),),
+        related=(Related(keyed, "may have hot keys"),),
     )
 
 
@@ -298,14 +300,18 @@ def _flows_tested_together(flow: Flow, test: Any, analyses: Analyses) -> list[Fl
     if exceeds(analyses.surges.rate_of(flow), float(test.peak)):
         return [flow]
     flows = flows_of_load_test(flow, test.flow)
-    return flows if max(flows, key=lambda other: analyses.surges.rate_of(other), default=None) is flow else [flow]
+    busiest = max(flows, key=lambda other: analyses.surges.rate_of(other), default=None)
+    return flows if busiest is flow else [flow]
 
 
-def _largest_cell(flow: Flow) -> float:
+def _share_of_largest_cell(flow: Flow) -> float:
     """Return the share of the load that the largest cell of the flow's entry gets, or 1 without cells."""
     # Cells share nothing, so a test of one cell counts for all.
     cells = None if flow.entry is None else stated(flow.entry.spec, "cells")
-    return 1.0 if cells is None or cells == NONE else float(cells.largest_share or 1 / (cells.count or 1))
+    if cells is None or cells == NONE:
+        return 1.0
+    even_share = 1 / (cells.count or 1)
+    return float(cells.largest_share or even_share)
 
 
 def _test_of(flow: Flow) -> Any:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Any
 
 from archlint.analysis.analyses import Analyses
@@ -36,7 +36,7 @@ from archlint.plugin import (
     stated,
 )
 
-_WATCHED = {
+_EDIT_THAT_ENABLES = {
     "monitoring": quoted_edit("monitoring: {signals: [errors, latency]}"),
     "alerts": quoted_edit("alerts: {slo_burn: true}"),
 }
@@ -83,35 +83,45 @@ def slo_not_monitored(system: System, analyses: Analyses) -> Iterator[Finding]:
     alerts = stated(operations, "alerts")
     if not flows or (monitoring is None and alerts is None):
         raise NotApplicable
+
+    # Report only the largest gap: no monitoring or alerts at all, then missing signals, then no burn rate alert.
     place = Element(system, "operations", ("operations",), operations)
     if NONE in (monitoring, alerts):
         field = "monitoring" if monitoring == NONE else "alerts"
-        statements = [statement for name, statement in _WATCHED.items() if stated(operations, name) == NONE]
+        statements = [statement for name, statement in _EDIT_THAT_ENABLES.items() if stated(operations, name) == NONE]
         remedy = "Alert on errors and latency (" + joined(", ", statements) + ")."
         yield _unwatched_objective_finding(place, field, flows[0], WARNING, "no alert would report a breach", remedy)
         return
+
     signals = getattr(monitoring, "signals", None)
     if signals is not None:
-        burn = ["errors"] if getattr(alerts, "slo_burn", None) else []  # such alerts count failed requests
-        first_flows: dict[str, Flow] = {}
-        for flow in flows:
-            for missing in _unwatched_signals(analyses.promises.objective(flow), [*signals, *burn]):
-                first_flows.setdefault(missing, flow)
+        implied = ["errors"] if getattr(alerts, "slo_burn", None) else []  # such alerts count failed requests
+        unmonitored = _first_flow_by_missing_signal(flows, [*signals, *implied], analyses)
         element = Element(system, "monitoring", ("operations", "monitoring"), monitoring)
-        for missing, flow in first_flows.items():
+        for missing, flow in unmonitored.items():
             text = f"monitoring doesn't cover {missing} (current signals: {', '.join(signals) or 'none'})"
-            watched = implied_edit("signals", f"[{', '.join([*signals, missing])}]")
-            remedy = f"Monitor {missing} for '{flow.name}', and add `{missing}` to `signals`." + watched
+            add_signal = implied_edit("signals", f"[{', '.join([*signals, missing])}]")
+            remedy = f"Monitor {missing} for '{flow.name}', and add `{missing}` to `signals`." + add_signal
             yield _unwatched_objective_finding(
                 element, "signals", flow, WARNING, text, remedy, is_latency_or_lag=missing != "errors"
             )
-        if first_flows:
+        if unmonitored:
             return
+
     if getattr(alerts, "slo_burn", None) is False:
         element = Element(system, "alerts", ("operations", "alerts"), alerts)
         text = "there is no burn rate alert"
         remedy = "Add burn rate alerts with one-hour and three-day windows (" + quoted_edit("slo_burn: true") + ")."
         yield _unwatched_objective_finding(element, "slo_burn", flows[0], INFO, text, remedy)
+
+
+def _first_flow_by_missing_signal(flows: Iterable[Flow], signals: list[str], analyses: Analyses) -> dict[str, Flow]:
+    """Return each signal that an SLO needs and `signals` lacks, with the first flow that needs it."""
+    first_flows: dict[str, Flow] = {}
+    for flow in flows:
+        for missing in _unwatched_signals(analyses.promises.objective(flow), signals):
+            first_flows.setdefault(missing, flow)
+    return first_flows
 
 
 def _unwatched_signals(objective: Any, signals: list[str]) -> Iterator[str]:
@@ -196,7 +206,9 @@ def invariant_missing_for_the_domain(system: System, analyses: Analyses) -> Iter
     invariants = stated(system.manifest.verification, "invariants")
     domain = str(system.spec.domain or "")
     unchecked = _unreconciled_stores(system)
-    if invariants == [] and re.search(COUNTED, domain.lower()) and 0 < len(unchecked) == len(system.datastores):
+    nothing_is_reconciled = 0 < len(unchecked) == len(system.datastores)
+    # `COUNTED` matches the domains whose totals must be right, such as payments or inventory.
+    if invariants == [] and re.search(COUNTED, domain.lower()) and nothing_is_reconciled:
         yield Finding(
             at=Element(system, "verification", ("verification",), system.manifest.verification),
             field="invariants",
@@ -207,6 +219,7 @@ def invariant_missing_for_the_domain(system: System, analyses: Analyses) -> Iter
             summary="no invariant checks that totals are correct",
             remedy="Define invariants, such as debits = credits, and check them every few minutes.",
         )
+
     if not invariants:
         raise NotApplicable
     for index, invariant in enumerate(invariants):
@@ -217,13 +230,11 @@ def invariant_missing_for_the_domain(system: System, analyses: Analyses) -> Iter
             for candidate in unchecked
             if invariant.on is None or _is_covered_by_names(candidate, invariant.on)
         ]
-        rates = {
-            candidate: rate.value for candidate in stores if isinstance(rate := analyses.load.writes(candidate), Known)
-        }
-        if not stores or (len(rates) == len(stores) and not any(rates.values())):
+        busiest = _most_written_store(stores, analyses)
+        if busiest is None:
             continue
-        store = max(rates, key=lambda candidate: rates[candidate], default=stores[0])
-        hourly_writes = rates.get(store, 0.0) * 3600
+        store, write_rate = busiest
+        hourly_writes = write_rate * 3600
         count_text = f" (up to {show(round(hourly_writes))} writes per hour)" if hourly_writes else ""
         yield Finding(
             at=Element(system, invariant.name, ("verification", "invariants", index), invariant),
@@ -242,6 +253,22 @@ def invariant_missing_for_the_domain(system: System, analyses: Analyses) -> Iter
             related=(Related(store, "stores this data"),),
             key=invariant.name,
         )
+
+
+def _most_written_store(stores: list[Datastore], analyses: Analyses) -> tuple[Datastore, float] | None:
+    """Return the store with the most writes per second and that rate, or None if it is known that none is written.
+
+    If no rate is known, return the first store and 0.
+    """
+    rates: dict[Datastore, float] = {}
+    for store in stores:
+        rate = analyses.load.writes(store)
+        if isinstance(rate, Known):
+            rates[store] = rate.value
+    if len(rates) == len(stores) and not any(rates.values()):
+        return None
+    busiest = max(rates, key=lambda store: rates[store], default=stores[0])
+    return busiest, rates.get(busiest, 0.0)
 
 
 def _unreconciled_stores(system: System) -> list[Datastore]:

@@ -130,7 +130,7 @@ def _target_label(call: Call | DependsOn) -> str:
 
 
 def _untried_controls(system: System, analyses: Analyses) -> Iterator[tuple[Call | DependsOn, str, str]]:
-    """Yield (call, field, label) for each untested circuit breaker or fallback that an SLO relies on.
+    """Yield (edge, field, label) for each untested circuit breaker or fallback that an SLO relies on.
 
     A real incident counts as a test.
     """
@@ -138,21 +138,19 @@ def _untried_controls(system: System, analyses: Analyses) -> Iterator[tuple[Call
         *system.calls,
         *(dependency for component in system.components.values() for dependency in component.depends_on),
     ]
-    for call in edges:
-        if isinstance(call.owner, Client) or not analyses.promises.concern(call.owner):
+    for edge in edges:
+        if isinstance(edge.owner, Client) or not analyses.promises.concern(edge.owner):
             continue
         for field, label, scenario in CONTROLS:
-            control: Any = stated(call.spec, field)
+            control: Any = stated(edge.spec, field)
             if control in (None, NONE) or (field == "fallback" and control.use in (None, NONE)):
                 continue
-            target = call.targets[0] if call.targets else None
+            target = edge.targets[0] if edge.targets else None
             # A dependency that is down opens a breaker too.
-            rehearsals = (
-                rehearsal for name in (scenario, "dependency-loss") for rehearsal in of_rehearsals(system, name, target)
-            )
+            rehearsals = [*of_rehearsals(system, scenario, target), *of_rehearsals(system, "dependency-loss", target)]
             proof = latest(of_control(control, field), *rehearsals)
             if proof.last is None:
-                yield call, field, label
+                yield edge, field, label
 
 
 @check("PRF020", "no-chaos", severity=INFO, mentions=("verification",), harm=2, when=1)

@@ -85,39 +85,46 @@ def _replaced_limit_names(breaches: Sequence[Breach]) -> tuple[str, ...]:
 
 
 def _message_size_remedy(breaches: Sequence[Breach]) -> Remedy:
-    smallest = min(raised_together(breaches[0]), key=lambda breach: breach.bound.amount)
-    field = smallest.measured.field
-    most = edit(field, target_of(smallest)) + f" (`{field}`)" if field else target_of(smallest)
-    send_less = f"{SEND_A_REFERENCE}, so each message is at most " + most
+    """Return advice to send smaller messages or to raise the limits, the latter first if all are configurable."""
+    tightest = min(raised_together(breaches[0]), key=lambda breach: breach.bound.amount)
+    field = tightest.measured.field
+    max_size = edit(field, target_of(tightest)) + f" (`{field}`)" if field else target_of(tightest)
+    send_less = f"{SEND_A_REFERENCE}, so each message is at most " + max_size
     if higher_limits := _advise_higher_limits(breaches):
         is_configurable = all(map(can_be_raised, breaches))
         return either(capitalised(higher_limits), send_less) if is_configurable else either(send_less, higher_limits)
-    return either(send_less) + note_on_plan(smallest)
+    return either(send_less) + note_on_plan(tightest)
 
 
 def _advise_higher_limits(breaches: Sequence[Breach]) -> Remedy:
     """Return the advice to raise all limits that reject the message, or "" if one of them cannot be raised."""
-    limit = breaches[0].bound.limit
-    if len(breaches) == 1 and limit.lifted_by is not None:
-        return ("stream the response, and " if limit.key == "stream" else "") + how_to_raise(breaches[0])
-    if len(breaches) == 1 and (larger_plan := advise_larger_plan(breaches[0])):
-        return larger_plan
-    if len(breaches) == 1 and limit.kind == "quota" and can_be_raised(breaches[0]):
-        return how_to_raise(breaches[0])
-    if not all(breach.bound.limit.key and can_be_raised(breach) for breach in breaches):
-        return ""
-    return how_to_raise(breaches[0])
+    first = breaches[0]
+    limit = first.bound.limit
+    # A single limit may also be lifted by switching a feature on, by a larger plan or by a quota request.
+    if len(breaches) == 1:
+        if limit.lifted_by is not None:
+            code_change = "stream the response, and " if limit.key == "stream" else ""
+            return code_change + how_to_raise(first)
+        if larger_plan := advise_larger_plan(first):
+            return larger_plan
+        if limit.kind == "quota" and can_be_raised(first):
+            return how_to_raise(first)
+    all_have_settings = all(breach.bound.limit.key and can_be_raised(breach) for breach in breaches)
+    return how_to_raise(first) if all_have_settings else ""
 
 
 def _message_size_clears(breaches: Sequence[Breach]) -> Iterator[Clear]:
     """Yield the size that would fit, and the raised limit if only one limit is exceeded."""
     breach = breaches[0]
     measured = breach.measured
-    relation = breach.measured.relation
-    if relation is not None and measured.field and not measured.missing:
-        size = relation.at(breach.bound.amount * breach.aim)
+    target_utilisation = breach.aim
+    size_formula = measured.relation  # how the message size follows from the declared field
+    if size_formula is not None and measured.field and not measured.missing:
+        size = size_formula.at(breach.bound.amount * target_utilisation)
         yield Clear(measured.field, size, written_size(size), severity_of(breach), measured.at)
+
+    is_default_limit = not breach.bound.said
     is_only_limit = len(breaches) == 1 and len(raised_together(breach)) == 1
-    can_raise_alone = is_only_limit and breach.bound.limit.raisable and not breach.bound.said
+    can_raise_alone = is_only_limit and breach.bound.limit.raisable and is_default_limit
     if can_raise_alone and not measured.missing and can_be_raised(breach):
-        yield clear_by_raising(breach, measured.value / breach.aim)
+        yield clear_by_raising(breach, measured.value / target_utilisation)

@@ -95,27 +95,43 @@ def volume_against_placement(system: System, analyses: Analyses) -> Iterator[Fin
     claims_by_group: dict[tuple[Component, ...], list[str]] = {}
     for claim, components in users_by_claim.items():
         claims_by_group.setdefault(tuple(components), []).append(claim)
+    yield from _volume_findings(claims_by_group, analyses)
+
+
+def _volume_findings(claims_by_group: dict[tuple[Component, ...], list[str]], analyses: Analyses) -> Iterator[Finding]:
+    """Yield findings for each group of components that mount the same single-node volumes, the largest group first.
+
+    A component that isn't reported for sharing with others may still conflict with its own replicas or deploys.
+    """
     reported: set[Component] = set()
     for group in sorted(claims_by_group, key=len, reverse=True):
-        volume = f"the volume{'s' if len(claims_by_group[group]) > 1 else ''} {listed_names(claims_by_group[group])}"
+        claims = claims_by_group[group]
+        volume = f"the volume{'s' if len(claims) > 1 else ''} {listed_names(claims)}"
         # One component may be unpinned, because the pinned ones are scheduled on its node.
         unpinned = [component for component in group if not _is_pinned_to_same_node(component)]
         if len(unpinned) > 1:
             if not reported.issuperset(unpinned):
-                remedy = _shared_volume_remedy(group)
-                # Each unpinned component beyond the second needs its own edit, so it adds a finding.
-                for sharing in (group, *pairwise(unpinned[1:])):
-                    yield _shared_volume_finding(sharing, volume, remedy)
+                yield from _sharing_findings(group, unpinned, volume)
             reported.update(group)
+
         for component in group:
             if component in reported:
                 continue
-            finding = _replicas_volume_finding(component, volume, analyses) or _rolling_volume_finding(
-                component, volume
-            )
-            if finding:
+            finding = _replicas_volume_finding(component, volume, analyses)
+            if finding is None:
+                finding = _rolling_volume_finding(component, volume)
+            if finding is not None:
                 reported.add(component)
                 yield finding
+
+
+def _sharing_findings(group: tuple[Component, ...], unpinned: list[Component], volume: str) -> Iterator[Finding]:
+    """Yield a finding for the group that shares the volume, and one for each unpinned component beyond the second."""
+    remedy = _shared_volume_remedy(group)
+    yield _shared_volume_finding(group, volume, remedy)
+    # Each further component needs its own edit.
+    for pair in pairwise(unpinned[1:]):
+        yield _shared_volume_finding(pair, volume, remedy)
 
 
 def _is_pinned_to_same_node(component: Component) -> bool:

@@ -67,16 +67,25 @@ def shared_data_directory(production: Production) -> Iterator[FileFinding]:
     if not users:
         raise NotApplicable
     for first, *others in users.values():
-        if others:
-            yield _several_servers_finding(first, others)
-        # Each workload beyond the second needs its own edit, so it adds a finding.
-        yield from (_several_servers_finding(user, [next_user]) for user, next_user in pairwise(others))
-        replicated = [user for user in (first, *others) if (user.servers or 1) > 1]
-        yield from (_several_servers_finding(user, []) for user in replicated)
-        if not others and not replicated and first.overlapping_deploy is not None:
-            yield _overlapping_deploy_finding(first)
+        yield from _directory_findings(first, others)
     if any(directory.servers is None for directory in data_directories_of(production)):
         raise Unknown("replicas")
+
+
+def _directory_findings(first: DataDirectory, others: list[DataDirectory]) -> Iterator[FileFinding]:
+    """Yield findings if one directory is opened by several workloads, by several replicas, or twice during a deploy."""
+    if others:
+        yield _several_servers_finding(first, others)
+    # Each workload beyond the second needs its own edit, so it adds a finding.
+    for user, next_user in pairwise(others):
+        yield _several_servers_finding(user, others=[next_user])
+
+    replicated = [user for user in (first, *others) if (user.servers or 1) > 1]
+    for user in replicated:
+        yield _several_servers_finding(user, others=[])
+
+    if not others and not replicated and first.overlapping_deploy is not None:
+        yield _overlapping_deploy_finding(first)
 
 
 def _several_servers_finding(first: DataDirectory, others: list[DataDirectory]) -> FileFinding:

@@ -79,8 +79,11 @@ def all_capacity_on_spot(component: Service | Datastore | Cache | Broker, analys
     name = component.label
     is_important = analyses.promises.concern(component)
     is_worker = isinstance(component, Service) and not is_important and not is_called(component)
-    is_worker = is_worker and not stated(component.spec, "scheduling.selected")
-    if is_worker or spot not in ("only", "preferred") or (spot == "preferred" and _is_spread(component)):
+    if is_worker and not stated(component.spec, "scheduling.selected"):
+        return  # no Kubernetes Service sends it requests either, and jobs can wait
+    if spot not in ("only", "preferred"):
+        return
+    if spot == "preferred" and _is_spread(component):
         return
     placement = (
         "runs only on spot capacity"

@@ -101,16 +101,18 @@ def memory_setting_above_limit(
         caches:
           carts: {technology: redis, memory: {limit: 512MiB}, settings: {maxmemory: 384mb}}
     """
-    sizes = [
-        (amount, candidate)
-        for candidate in settings_for("memory-ceiling", component)
-        if (amount := bytes_in(candidate) or 0) > 0
-    ]
-    percentages = (
-        [] if sizes else [candidate for candidate in settings_for("memory-share", component) if bytes_in(candidate)]
-    )
+    sizes: list[tuple[float, Setting]] = []
+    for setting in settings_for("memory-ceiling", component):
+        amount = bytes_in(setting) or 0
+        if amount > 0:
+            sizes.append((amount, setting))
+    # A percentage of the limit applies only without an absolute size. `bytes_in` reads it as a plain number.
+    percentages = []
+    if not sizes:
+        percentages = [setting for setting in settings_for("memory-share", component) if bytes_in(setting)]
     if not sizes and not percentages:
         raise NotApplicable
+
     limit_field, limit = memory_limit(component)
     if limit is None:
         raise Unknown("memory.limit")
@@ -120,19 +122,20 @@ def memory_setting_above_limit(
         if (setting.field, per_process) not in seen:
             seen.add((setting.field, per_process))
             yield from _setting_findings(
-                component, setting, per_process, limit_field, limit, is_share=bool(percentages)
+                component, setting, per_process, limit_field, limit, is_percentage=bool(percentages)
             )
 
 
 def _setting_findings(
-    component: Component, setting: Setting, per_process: float, limit_field: str, limit: float, *, is_share: bool
+    component: Component, setting: Setting, per_process: float, limit_field: str, limit: float, *, is_percentage: bool
 ) -> Iterator[Finding]:
     """Yield a finding if the setting, which allows `per_process` bytes, leaves too little of the memory limit."""
     processes = stated(component.spec, "processes") or 1
     total = per_process * processes
     name = component.label
     advice = advice_for(component, setting)
-    if not exceeds(limit * FULL_SHARE, total) and not exceeds(limit - total, ENOUGH_FREE_BYTES):
+    has_headroom = exceeds(limit * FULL_SHARE, total) or exceeds(limit - total, ENOUGH_FREE_BYTES)
+    if not has_headroom:
         consequence = _describe_overhead(total, limit)
         formula = "processes x setting >= limit - min(10% of the limit, 256MiB)"
     elif advice.is_above_maximum(total, limit):
@@ -148,10 +151,11 @@ def _setting_findings(
         formula = f"setting > 50% of the limit, and setting + {advice.overhead}MiB >= limit"
     else:
         return
+
     processes_text = f"{processes} processes x " if processes > 1 else ""
     total_text = _binary_size_text(total)
     limit_text = _binary_size_text(limit)
-    if is_share:
+    if is_percentage:
         remedy = _lower_setting(component, setting, str(math.floor(100 * advice.share / processes))) + "."
     else:
         remedy = _remedy(component, setting, processes, limit_field, limit)
@@ -214,7 +218,9 @@ def _with_lower_option(options: str, setting: Setting, value: str) -> str:
         prefix, old = option.groups()
         name = prefix.rstrip("=\"' ")
         if name == "-Xms":
-            is_lowered = (size(old) or 0) > (size(value) or 0) >= MIB  # a smaller value is a percentage
+            new_bytes = size(value) or 0
+            is_byte_size = new_bytes >= MIB  # a smaller value is a percentage
+            is_lowered = is_byte_size and (size(old) or 0) > new_bytes
         else:
             is_memory = is_name_for("memory-ceiling", name) or is_name_for("memory-share", name)
             is_lowered = is_memory and old == str(setting.value)

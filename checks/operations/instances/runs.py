@@ -82,6 +82,7 @@ def hung_run_stops_its_schedule(job: Job, analyses: Analyses) -> Iterator[Findin
     if job.spec.timeout != NONE:
         return
     period = usual_gap(job)
+    # If another frequent job has a time limit, this one was probably overlooked.
     limited_job = next(_frequent_with_limit(job.system.jobs.values()), None) if _is_frequent(job) else None
     schedule = f" (scheduled every {show(period, 's')})" if period else ""
     yield Finding(

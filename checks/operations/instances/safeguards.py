@@ -149,23 +149,25 @@ def safeguard_without_effect(component: Component, analyses: Analyses) -> Iterat
     if entries is None:
         raise NotApplicable
     for name, entry in entries.items():
-        effect, instruction = _EFFECT_AND_REMEDY[entry.because]
+        reason = entry.because
+        effect, instruction = _EFFECT_AND_REMEDY[reason]
         remedy: Remedy = instruction
-        if entry.because == "not-replicated":
+        if reason == "not-replicated":
             remedy = manual_step(instruction, changes=f"{instances_field(component)}: 1")
-        verdict = "is not enough for" if entry.because == "one-base-backup" else "has no effect on"
+        verdict = "is not enough for" if reason == "one-base-backup" else "has no effect on"
         short_name = name.rpartition(".")[2]
         yield Finding(
             at=component,
             field=f"no_effect[{json.dumps(name)}]",
-            severity=INFO if entry.because in ("removed", "not-asynchronous") else WARNING,
+            severity=INFO if reason in ("removed", "not-asynchronous") else WARNING,
             message=f"`{name}` {verdict} '{component.label}': {effect}",
             summary=f"{short_name} {verdict} '{component.label}'",
             mistake=True,
             remedy=f"Replace it with {entry.instead}." if entry.instead else remedy,
             caused_by=Related(component, f"is not set by `{name}`", entry.meant_for) if entry.meant_for else None,
             covers=True,
-            rule=entry.because,
+            rule=reason,
+            # This replaces LIM190's finding that the same safeguard is absent.
             explains=(_MISSED_AS.get(short_name, name),),
             cause=f"`{short_name}` without effect",
         )

@@ -135,9 +135,12 @@ def _grace_period_findings(service: Service, delay: float, shutdown: float) -> I
     grace = 0.0 if drain == NONE else drain
     delay_fills_grace_period = bool(delay) and not exceeds(grace, delay)
     if not delay_fills_grace_period and not exceeds(delay + shutdown, grace):
-        if not shutdown and delay > TIGHT_SECONDS and not exceeds(grace - delay, TIGHT_SECONDS):
+        # Everything declared fits, but a long wait may leave too little time for an undeclared shutdown.
+        wait_leaves_little_time = delay > TIGHT_SECONDS and not exceeds(grace - delay, TIGHT_SECONDS)
+        if not shutdown and wait_leaves_little_time:
             yield _short_remaining_grace_finding(service, delay, grace)
         return
+
     name = service.label
     period = show(grace, "s")
     wait_text = f"waits {show(delay, 's')} in preStop"
@@ -147,8 +150,9 @@ def _grace_period_findings(service: Service, delay: float, shutdown: float) -> I
             "to finish in-flight requests and jobs"
         )
     else:
+        first_wait = f"{wait_text} and then " if delay else ""
         message = (
-            f"'{name}' {f'{wait_text} and then ' if delay else ''}takes up to {show(shutdown, 's')} to shut down, "
+            f"'{name}' {first_wait}takes up to {show(shutdown, 's')} to shut down, "
             f"but is killed after its {period} grace period. Every deploy can interrupt in-flight work"
         )
     advised_grace = math.ceil(delay + (shutdown or SPARE_SECONDS))
@@ -222,6 +226,8 @@ def stop_signal_does_not_arrive(service: Service, analyses: Analyses) -> Iterato
     if arrives is None:
         raise NotApplicable
     if not arrives:
+        # Kubernetes stops sending traffic first, so a server without dependencies finishes its requests anyway. That
+        # isn't assumed if an SLO depends on it, or if a stop delay shows that it expects the signal.
         is_kubernetes_leaf = is_scheduled(service, analyses.knowledge) and is_called(service) and not service.outgoing
         is_drained = is_kubernetes_leaf and not (
             stated(service.spec, "deploy.stop_delay") or analyses.promises.concern(service)

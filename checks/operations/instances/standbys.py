@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.replication.counts import least_instances
 from archlint.analysis.settings.configuration import named_setting
@@ -72,35 +74,40 @@ def standby_missing_on_the_database(store: Datastore, analyses: Analyses) -> Ite
     has_replica = any(edge.kind == "replica_of" for edge in store.incoming) or stated(store.spec, "failover.to")
     if nodes.value > 1 or has_replica or store.spec.tier == "best-effort":
         return
-    stores = (other for other in store.system.datastores.values() if other.spec.replica_of is None)
-    other_databases = [other for other in stores if other is not store and _is_like_a_database(other)]
+    cache = _matching_cache(store, caches)
+    if cache is not None:
+        yield Finding(
+            at=store,
+            field="nodes",
+            message=(
+                f"The cache '{cache.label}' can fail over to another zone, but the database '{store.label}' has "
+                "only one instance. Patching the database or losing its zone still takes down everything that "
+                "depends on it"
+            ),
+            summary=f"'{store.label}' has no standby, unlike its cache",
+            mistake=True,
+            remedy=(
+                f"Add a standby for '{store.label}' in another zone (Multi-AZ), and set `nodes` to "
+                + edit("nodes", 2)
+                + "."
+            ),
+            also_assumes=assume_outage_matters(store, analyses),
+            related=(Related(cache, "survives a zone outage"),),
+        )
+
+
+def _matching_cache(store: Datastore, caches: Iterable[Component]) -> Component | None:
+    """Return the first cache that seems to serve the same application as the database, or None."""
+    primaries = (other for other in store.system.datastores.values() if other.spec.replica_of is None)
+    other_databases = [other for other in primaries if other is not store and _is_like_a_database(other)]
     distinct_words = _words_of_name(store).difference(*map(_words_of_name, other_databases))
     for cache in caches:
+        if not other_databases:
+            return cache
         # With several databases, pair this one with the cache by a distinctive word in its name or a shared client.
-        if (
-            not other_databases
-            or distinct_words & _words_of_name(cache)
-            or _dependent_names(store) & _dependent_names(cache)
-        ):
-            yield Finding(
-                at=store,
-                field="nodes",
-                message=(
-                    f"The cache '{cache.label}' can fail over to another zone, but the database '{store.label}' has "
-                    "only one instance. Patching the database or losing its zone still takes down everything that "
-                    "depends on it"
-                ),
-                summary=f"'{store.label}' has no standby, unlike its cache",
-                mistake=True,
-                remedy=(
-                    f"Add a standby for '{store.label}' in another zone (Multi-AZ), and set `nodes` to "
-                    + edit("nodes", 2)
-                    + "."
-                ),
-                also_assumes=assume_outage_matters(store, analyses),
-                related=(Related(cache, "survives a zone outage"),),
-            )
-            return
+        if distinct_words & _words_of_name(cache) or _dependent_names(store) & _dependent_names(cache):
+            return cache
+    return None
 
 
 def _is_managed_primary(store: Datastore) -> bool:

@@ -97,13 +97,13 @@ def singleton_runs_twice(service: Service, analyses: Analyses) -> Iterator[Findi
     from archlint.analysis.duplicates.timers import verdict_of_scheduler_locks
     from archlint.analysis.protections.model import Protection
 
-    verdict = verdict_of_scheduler_locks(service, analyses)
-    if isinstance(verdict, Protection):
+    lock_verdict = verdict_of_scheduler_locks(service, analyses)
+    if isinstance(lock_verdict, Protection):
         return
-    lock_note = "" if verdict is None else f". The lock doesn't prevent this: {verdict.reason}"
+    lock_note = "" if lock_verdict is None else f". The lock doesn't prevent this: {lock_verdict.reason}"
     max_replicas = need(service, greatest(service))
     name = service.label
-    shares = tuple(cause_of_scheduled_write(call) for call in service.calls if call.is_periodic)
+    merge_keys = tuple(cause_of_scheduled_write(call) for call in service.calls if call.is_periodic)
     if max_replicas > 1:
         yield Finding(
             at=service,
@@ -118,7 +118,7 @@ def singleton_runs_twice(service: Service, analyses: Analyses) -> Iterator[Findi
             remedy=_remedy_for_replicas(service),
             related=(Related(service, "must run as a single instance", "singleton"),),
             when=4,
-            shares=shares,
+            shares=merge_keys,
         )
     elif max_replicas and overlaps(service) and not standbys(service):
         yield Finding(
@@ -136,7 +136,7 @@ def singleton_runs_twice(service: Service, analyses: Analyses) -> Iterator[Findi
             exposure=max_replicas,  # so that more replicas count as worse
             harm=3,
             when=2,
-            shares=shares,
+            shares=merge_keys,
         )
 
 
@@ -242,8 +242,11 @@ def _keeps_data(component: Service | Datastore | Cache | Broker) -> bool:
     if isinstance(component, Service) or has_a_source(component) or component.spec.tier == "best-effort":
         return False
     persistent = stated(component.spec, "disk.persistent")
-    if persistent is not None or isinstance(component, Datastore):
+    if persistent is not None:
         return persistent is not False
+    if isinstance(component, Datastore):
+        return True
+    # A cache or broker needs a sign of persistence: a disk, or Redis's append-only file.
     append_only = setting(component, "appendonly")
     return bool(stated(component.spec, "disk.size") or (append_only and flag(append_only.value)))
 

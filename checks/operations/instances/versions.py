@@ -54,6 +54,7 @@ Versioned = Service | Datastore | Cache | Broker
 
 
 def _states_a_version(component: Versioned) -> bool:
+    """Return whether the component declares a version, or runs a product that is retired in all its versions."""
     has_version = "@" in (technology_of(component) or "") or named_setting(component, "Runtime") is not None
     return has_version or support_of(slug_of(component)) is not None
 
@@ -132,11 +133,11 @@ def version_out_of_support(component: Service | Datastore | Cache | Broker, anal
             kind = "platform"
         else:
             kind = "store"
-        extended_end = support.last if support.follows == "fees" and support.last and today > support.last else None
-        is_spare_cache = isinstance(component, Cache) and not analyses.promises.concern(component)
-        is_mild = not support.follows and (is_spare_cache or today <= support.end + GRACE)
+
+        has_extended_support = support.follows == "fees"
+        extended_end = support.last if has_extended_support and support.last and today > support.last else None
+        is_mild = _is_mild(component, support, extended_end, analyses)
         if extended_end:
-            is_mild = today > extended_end + GRACE and _has_others_of_its_kind(component)
             problem = (
                 f"declares {version}, which is past even extended support (ended by {extended_end}). "
                 f"{support.provider} forces an upgrade, so this file may not match what is running and can't be used "
@@ -157,6 +158,7 @@ def version_out_of_support(component: Service | Datastore | Cache | Broker, anal
             summary = f"{version} on '{component.label}' is out of support"
             first_step = _upgrade_path(component, kind)
             remedy = "Upgrade to " + _upgrade_target(component, field, support, today) + f". {first_step}"
+
         yield Finding(
             at=component,
             field=field,
@@ -173,6 +175,18 @@ def version_out_of_support(component: Service | Datastore | Cache | Broker, anal
             return  # the file's other versions for this component are just as outdated
 
 
+def _is_mild(component: Versioned, support: Support, extended_end: datetime.date | None, analyses: Analyses) -> bool:
+    """Return whether an unsupported version is only info. `extended_end` is set if extended support has ended too."""
+    if extended_end:
+        # The provider stopped running this version months ago, so the file is most likely a leftover.
+        return analyses.today > extended_end + GRACE and _has_others_of_its_kind(component)
+    provider_charges_or_intervenes = bool(support.follows)
+    if provider_charges_or_intervenes:
+        return False
+    is_spare_cache = isinstance(component, Cache) and not analyses.promises.concern(component)
+    return is_spare_cache or analyses.today <= support.end + GRACE
+
+
 def _upgrade_path(component: Versioned, kind: str) -> str:
     """Return the sentence that says how to get to the new version."""
     if kind == "store":
@@ -186,13 +200,15 @@ def _versions_with_known_support(component: Versioned) -> Iterator[tuple[str, st
     run = running(component)
     technology = known_technology(component)
     if run is not None and technology is not None:
+        # A managed database has a lineage such as ("rds", "postgresql"). Otherwise `managed_by` may name the service.
         engine = run.lineage[1] if len(run.lineage) > 1 else ""
         managed_by = None if engine else named_setting(component, "managed_by")
-        product = (str(managed_by.value), run.slug) if managed_by else (run.slug, engine)
-        if support := support_of(run.slug):
-            yield "technology", run.slug, support
-        elif support := support_of(*product, release_of(component) or ()):
-            yield "technology", f"{engine or technology.name} {run.version}", support
+        service_and_engine = (str(managed_by.value), run.slug) if managed_by else (run.slug, engine)
+        if whole_product_support := support_of(run.slug):  # all its versions are retired
+            yield "technology", run.slug, whole_product_support
+        elif release_support := support_of(*service_and_engine, release_of(component) or ()):
+            yield "technology", f"{engine or technology.name} {run.version}", release_support
+
     runtime = named_setting(component, "Runtime")
     if runtime is not None and (runtime_support := support_of_runtime(slug_of(component), str(runtime.value))):
         yield runtime.field, *runtime_support
@@ -209,17 +225,15 @@ def _upgrade_target(component: Versioned, field: str, support: Support, today: d
         upgrade = implied_edit(field, f"{product}@{version}" if field == "technology" else version)
         return f"`{version}` (supported until {support_ends[version]}) or later" + upgrade
     # The newest versions often have no end date yet, and so no row in the table.
-    newest = next(reversed(support_ends), ".".join(map(str, support.release)))
-    return (
-        manual_step(f"the latest release (newer than `{newest}`)", changes=field) if newest else "a supported runtime"
-    )
+    current = ".".join(map(str, support.release))
+    newest_listed = next(reversed(support_ends), current)
+    if not newest_listed:
+        return "a supported runtime"
+    return manual_step(f"the latest release (newer than `{newest_listed}`)", changes=field)
 
 
 def _has_others_of_its_kind(component: Versioned) -> bool:
-    """Return whether another component of the system has the same technology.
-
-    If so, a file that nobody could apply for months more likely describes something that was shut down.
-    """
+    """Return whether another component of the system has the same technology."""
     others = (other for other in component.system.components.values() if other is not component)
     return any(slug_of(other) == slug_of(component) for other in others)
 
@@ -227,16 +241,15 @@ def _has_others_of_its_kind(component: Versioned) -> bool:
 def _end_of_support_effect(support: Support, kind: str, today: datetime.date) -> str:
     """Return a sentence that says what happens after the standard support has ended."""
     provider = support.provider
-    last = support.last
+    cutoff_date = support.last
     if support.follows == "fees":
-        return (
-            f"{provider} charges for extended support and will force an upgrade {f'after {last}' if last else 'later'}"
-        )
+        when = f"after {cutoff_date}" if cutoff_date else "later"
+        return f"{provider} charges for extended support and will force an upgrade {when}"
     if support.follows == "upgrade":
         return f"{provider} will force an upgrade on its own schedule"
-    if support.follows == "freeze" and last is not None:
-        blocks = "blocks" if today > last else "will block"
-        return f"It no longer gets patches, and {provider} {blocks} function updates from {last}"
+    if support.follows == "freeze" and cutoff_date is not None:
+        blocks = "blocks" if today > cutoff_date else "will block"
+        return f"It no longer gets patches, and {provider} {blocks} function updates from {cutoff_date}"
     return "Crashes and data corruption bugs are no longer fixed" if kind == "store" else "It no longer gets patches"
 
 
