@@ -204,7 +204,7 @@ def _limits_one_key(measure: str, component: Component) -> bool:
     if measure in _PER_ROW_MEASURES:
         # A prefix covers many objects, so a limit on one object doesn't cap it.
         return not is_keyed_by_prefix(component)
-    # Without ordering, a key isn't pinned to one server.
+    # The limit on one key's throughput only applies with message ordering.
     return measure != "key_write_throughput" or stated(component.spec, "ordering") != NONE
 
 
