@@ -161,9 +161,8 @@ def max_availability(plan: Plan) -> float:
         bound = ONE_ZONE_SLA - 1e-6
     if plan.choice.serverless:
         bound *= FUNCTIONS_SLA
-    if (
-        plan.is_capped_by_store_sla and not plan.load.streamed
-    ):  # streamed writes go to the log, not straight to the store
+    # Streamed writes go to the log, not straight to the store.
+    if plan.is_capped_by_store_sla and not plan.load.streamed:
         bound = min(bound, _store_sla(plan))
     return bound
 

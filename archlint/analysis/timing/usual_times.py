@@ -52,7 +52,7 @@ def _times_in_calls() -> dict[Component, float]:
 
 
 def _awaited_calls(caller: Caller) -> list[Call]:
-    """Return the calls with a known target that requests wait for, except those limited to certain flows."""
+    """Return the calls with a known target that requests wait for, except those that only some work makes."""
     return [
         call for call in caller.calls if call.follows_request and call.target is not None and not restriction_of(call)
     ]

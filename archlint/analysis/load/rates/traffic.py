@@ -322,7 +322,7 @@ class TrafficMap:
             return True  # clients and flows describe the same requests
         if any(flow.spec.peak is not None for flow in self._entering[entry]):
             return False  # only their mean is missing
-        # Calls from jobs and timers are no requests of a flow.
+        # Calls from jobs and timers aren't requests of a flow.
         return any(periodic_rate(call) is None for call in calls)
 
     def arriving(self, flow: Flow) -> float | None:
