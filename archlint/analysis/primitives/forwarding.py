@@ -46,7 +46,7 @@ def readers_of(store: Component) -> list[Call]:
             if call.caller in seen:
                 continue
             if call.spec.max_staleness is not None:
-                continue  # a read with its own staleness limit is checked separately
+                continue
             passes_reads_on = only_call(call.caller, "read") is call
             if passes_reads_on:
                 seen.add(call.caller)
