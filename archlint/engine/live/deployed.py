@@ -19,7 +19,6 @@ class DeployedRevision:
     """
 
     def __init__(self, draft: JoinedManifest, as_committed: JoinedManifest | None = None) -> None:
-        """If `draft` joins base files with the head's manifest, `as_committed` joins them with their own."""
         self.drafted = DraftedSystem(draft)
         links = DraftedLinks(self.drafted, as_committed or draft)
         self.production = replace(draft.production, impact=self._impact, links=links)

@@ -152,7 +152,7 @@ class RevertTrials:
         problems = linked.workspace.problems[file]
         if not problems:
             return True
-        # Only another team's system can break a reference without any rollback.
+        # Another team's system may break a reference without any rollback.
         without_rollback = self._with_rollback_of(()) if self._link_with_others else None
         return without_rollback is not None and len(problems) <= len(without_rollback.workspace.problems[file])
 

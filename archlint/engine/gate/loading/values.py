@@ -43,7 +43,6 @@ class Field:
     """
 
     def __init__(self, version: Version, path: Path, data: Any, spec: Any, filled: Any) -> None:
-        """`data` is the value as written, `spec` has its units resolved, and `filled` adds what settings imply."""
         self.version = version
         self.path = path
         self.data = data

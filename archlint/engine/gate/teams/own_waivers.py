@@ -30,7 +30,7 @@ def find_accepting_waiver(
     the highest exposure that it accepts.
     """
     request = comparison.request
-    # Only new or worse findings get here, so one that the base had too is worse.
+    # Only findings that follow from the change get here, so one that the base had too counts as worse.
     is_worse = finding.fingerprint in comparison.matching.old
     for waiver in waivers_of(finding, ways, request.today):
         old = comparison.matching.pair(waiver.system.name).old

@@ -90,7 +90,7 @@ def _routes_of_sender(sender: Component) -> Iterator[Route]:
         yield from map(_route, sender.consumes)
         yield from ((*_route(sender), field) for field in _SENDING_FIELDS)
     else:
-        # A job or client has no such list of fields, so any edit to it counts.
+        # This route overlaps every edit of the component.
         yield _route(sender)
 
 
