@@ -99,7 +99,6 @@ class Modules:
         """Return the body of a file, and what is wrong with it, or an empty string."""
         try:
             file = self.repository.open(path)
-            # Nobody edits a downloaded module, so its values get no origins and are reported at the call.
             if is_installed(path) and len(file.text) <= MAX_CHARACTERS and not path.endswith(".json"):
                 return file.read_with(_parse_without_origins)
             return self.parsed(file)

@@ -97,7 +97,7 @@ class Rendering:
             return Outcome()
         instances = list(_innermost_first(self._root))
         release = self._release
-        disk_cache = self._repository.memory
+        cache = self._repository.memory
         cache_key_parts = (
             release.name,
             release.namespace,
@@ -107,8 +107,8 @@ class Rendering:
         charts = [instance.chart for instance in instances]
         budget = self._templates.budget
         self.inputs.update(path for chart in charts for path in chart.inputs)
-        if disk_cache:
-            outcome = cached_rendering(disk_cache, budget, charts, self._root.values, cache_key_parts, self._rendered)
+        if cache:
+            outcome = cached_rendering(cache, budget, charts, self._root.values, cache_key_parts, self._rendered)
         else:
             outcome = self._rendered()
         self._report_gaps(outcome)
