@@ -158,7 +158,7 @@ def is_left_over(layout: Layout, project: Project) -> bool:
     deployed_by_others = project.technologies
     others_deploy_only_machines = bool(deployed_by_others & _MACHINES) and deployed_by_others <= _MACHINES_AND_FUNCTIONS
     has_own_application = any(service.is_own for service in project.services)
-    if _wants_test_or_lower(layout):  # such environments often do run on Compose
+    if _wants_test_or_lower(layout):
         return False
     if others_deploy_only_machines or not has_own_application:
         return False

@@ -61,7 +61,7 @@ class Gap:
 
     @property
     def has_path(self) -> bool:
-        """Return whether the gap is a file or folder. One from `in_lines` doesn't, and has no format or name."""
+        """Return whether the gap is a file or folder. One from `in_lines` is only lines, with no format or name."""
         return bool(self.form or self.file_form or self.name)
 
     @property

@@ -79,7 +79,7 @@ def may_start_pods(kind: str) -> bool:
     understood_kinds = (*SERVING, SCALED_OBJECT, *INGRESS_ROUTES, OPENSHIFT_ROUTE, BACKEND_CONFIG, *MIDDLEWARES)
     if is_built_in or plain in ROUTES or kind in understood_kinds:
         return False
-    if plain in _MONITORS:  # Prometheus and the like get no component, but do run pods
+    if plain in _MONITORS:  # Alertmanager and the like run pods, although their API group is ignored
         return True
     return not _is_ignored_kind(kind) and not group.endswith(_ROUTING_GROUPS)
 
