@@ -72,7 +72,7 @@ def _has_delivery_limit(consume: Consume) -> bool:
 def _may_give_up(consume: Consume) -> bool:
     """Return whether the consumer is expected to stop retrying a failed message.
 
-    A delivery limit, a `max_lag` or a dead-letter queue implies that.
+    A delivery limit or a `max_lag` implies that. With explicitly unlimited deliveries, only a dead-letter queue does.
     """
     # With unlimited deliveries, the consumer itself must dead-letter the message, which it can't do if it crashes.
     if deliveries_of(consume) == inf:
@@ -468,7 +468,7 @@ def _poison_message_severity(
     if (_is_short_lived(topic) or is_routine) and not is_important:
         return INFO
     if _only_relays(consume) and not crashes:
-        return INFO  # no content can make a relay fail
+        return INFO  # a relay rarely fails on a particular message
     if others_pass and topic is not None and present(topic.spec.alert) not in (None, False):
         return INFO  # nothing is blocked, and an alert shows the stuck message
     return WARNING

@@ -219,7 +219,7 @@ def _early_hedge_reason(hedge_after: float, target: Component | None) -> str:
     p99 = stated(target.spec, "latency.p99")
     if not mean or not p99:
         return ""
-    # With a short tail, the median is above half the mean, so an earlier hedge repeats most requests.
+    # With a short tail, the median is probably above half the mean, so an earlier hedge repeats most requests.
     has_short_tail = mean <= p99 <= SHORT_TAIL * mean
     if not has_short_tail or hedge_after >= mean / 2:
         return ""

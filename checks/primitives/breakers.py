@@ -439,7 +439,6 @@ def breaker_without_fallback(call: Call, analyses: Analyses) -> Iterator[Finding
     """
     objective = _strictest_availability(call, analyses)
     slo_or_sla = objective
-    # The caller's SLA covers all its requests, so it doesn't apply to a call that only some flows make.
     if not objective and not restriction_of(call):
         slo_or_sla = analyses.objectives.contract(call.caller)
     window = None if slo_or_sla is None else window_of(slo_or_sla.flow)

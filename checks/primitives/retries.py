@@ -541,7 +541,7 @@ def _outlasting_retry_findings(call: Call, attempt_count: float, analyses: Analy
     # If the backoff is unknown, the attempts alone give a lower bound.
     duration = total_time.value if isinstance(total_time, Known) else attempt_count * attempt_timeout
     if duration <= deadline:
-        need(call, total_time)  # raises Unknown, because a lower bound can't prove that the attempts fit
+        need(call, total_time)  # a lower bound can't prove that the attempts fit
         return
     yield _outlasting_retry_finding(call, attempt_count, attempt_timeout, pauses, duration, deadline, analyses)
 
