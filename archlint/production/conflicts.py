@@ -229,7 +229,7 @@ class Settings(NamedTuple):
             return False
         holds = self.holds(required)
         if holds is None:
-            # A variable hides the value. Name the key anyway, if the source is complete and so shows who wrote it.
+            # A variable hides the value. Name the key anyway, if a complete source shows that the team set it.
             return self.is_complete
         return not holds
 

@@ -83,7 +83,7 @@ class AffectedFlow:
         seconds_at_expected_rate = self.budget_gone
         if seconds_at_expected_rate is None:
             return None
-        # Reports show the worst-case failure rate, unless they show the expected one and name a risk of more.
+        # This matches `failing_bound`: the expected share with a `risk`, and otherwise the worst case.
         if self.risk:
             return seconds_at_expected_rate
         worst_case_failing = self.at_most

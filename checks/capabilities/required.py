@@ -261,7 +261,7 @@ def _breach_finding(breach: Breach, requirements: Iterable[Requirement]) -> Find
         also_assumes=breach.also_assumes,
         key=listed[0].capability if listed else "max_staleness",
         cause=f"{listed[0].capability if listed else 'max_staleness'}: {breach.field}",
-        harm=HARM.get(listed[0].capability) if listed else 2,  # 2 is the harm of a delay
+        harm=HARM.get(listed[0].capability) if listed else 2,  # as for BoundedStaleness
         when=WHEN.get(listed[0].capability) if listed else None,
     )
 

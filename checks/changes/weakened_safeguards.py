@@ -188,7 +188,7 @@ def _weakening_finding(weakening: Weakening, revisions: Revisions) -> FileFindin
 
 def _deleted_safeguard_findings(guard: Object | Resource, revisions: Revisions) -> Iterator[FileFinding]:
     """Yield a finding if a safeguard, such as a disruption budget, is deleted while what it protects remains."""
-    if isinstance(guard, Resource) and guard.address.format == COMPOSE:  # a Compose resource is a volume mount
+    if isinstance(guard, Resource) and guard.address.format == COMPOSE:
         yield from _lost_volume_findings(guard, revisions)
         return
     # safeguards.tsv lists a deletion as its type changing from "set" to "none".

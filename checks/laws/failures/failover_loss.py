@@ -349,7 +349,7 @@ def _loss_time_evidence(
 def _severity_of_lost_writes(
     store: Store, lost_scope: str | None, lag: float | None, rpo: float | None, *, is_unfenced: bool
 ) -> Severity:
-    """Return ERROR only if replication lag alone breaks a declared RPO, and otherwise WARNING or INFO."""
+    """Return ERROR only if replication lag alone breaks the RPO, and otherwise WARNING or INFO."""
     is_manual_region_failover = lost_scope == "region" and stated(store.spec, "failover.automatic") is False
     if rpo is None:
         return INFO if lag is None or is_manual_region_failover else WARNING
