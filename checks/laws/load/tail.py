@@ -135,7 +135,9 @@ def fan_out_tail(call: Call, analyses: Analyses) -> Iterator[Finding]:
         part_at_slo = replace(part, latency=analyses.latencies.as_promised.seen_by_caller(call))
         if not latency.points and exceeds(slowest := part_at_slo.least(limit.q), limit.seconds):
             finding = _slowest_answer_finding(call, limit, part_at_slo, per_call_quantile, slowest, time_left)
-            yield _as_warning_from_slo(finding, call, limit, slowest)
+            basis = f"This is based on the `slo` or `sla` of {name_targets(call)}, which doesn't set `latency`"
+            clears = looser_objective_clears(limit, slowest, WARNING)
+            yield replace(finding, severity=WARNING, message=f"{finding.message}. {basis}", clears=clears)
             return
 
         # If a miss is still possible, ask for the deciding percentile, unless no field holds one that high.
@@ -146,14 +148,6 @@ def fan_out_tail(call: Call, analyses: Analyses) -> Iterator[Finding]:
             )
     if missing:
         raise Unknown(*missing)
-
-
-def _as_warning_from_slo(finding: Finding, call: Call, limit: LatencyLimit, slowest: float) -> Finding:
-    """Lower the finding to a warning that says that it rests on the target's SLO or SLA."""
-    message = (
-        f"{finding.message}. This is based on the `slo` or `sla` of {name_targets(call)}, which doesn't set `latency`"
-    )
-    return replace(finding, severity=WARNING, message=message, clears=looser_objective_clears(limit, slowest, WARNING))
 
 
 def _broken_upstream_limits(call: Call, analyses: Analyses) -> Iterator[LatencyLimit]:
