@@ -31,9 +31,7 @@ class Domain:
     @property
     def label(self) -> str:
         """Return the domain as a report names it, such as "zone a"."""
-        if self.kind == "zone" and self.name.startswith("of-"):  # a draft names an unknown zone after what runs in it
-            return f"the zone of {self.name.removeprefix('of-')}"
-        return f"{self.kind.replace('_', ' ').replace('-', ' ')} {self.name}"
+        return "".join(label_parts(self))
 
     @property
     def quoted_label(self) -> str:
