@@ -62,7 +62,12 @@ def test_the_mean_of_a_path_counts_each_call_by_the_product_of_shares() -> None:
 def test_the_load_of_a_flow_is_solved_only_where_it_goes(monkeypatch) -> None:
     sizes = []
     solve = flows.solve
-    monkeypatch.setattr(flows, "solve", lambda traffic, *others: sizes.append(len(traffic)) or solve(traffic, *others))
+
+    def counting_solve(traffic, *arguments, **options):
+        sizes.append(len(traffic))
+        return solve(traffic, *arguments, **options)
+
+    monkeypatch.setattr(flows, "solve", counting_solve)
     analyses, system = analysed(priced(40))
     shares = flows.FlowShares(analyses.systems)
     assert list(shares.of(system.datastores["db"]).values()) == pytest.approx([0.25] * 4)
