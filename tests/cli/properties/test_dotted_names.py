@@ -197,7 +197,7 @@ def test_the_editor_shows_and_renames_the_same():
         project = Project(_request_for((str(Path.cwd()),)))
         file = project.report.findings[0].file
         symbol = project.name_at(file, project.text(file).index(f"db{suffix}")).symbol
-        hover = [line.replace(suffix, "") for line in project.figures(symbol)]
+        hover = [line.replace(suffix, "") for line in project.hover(symbol)]
         renaming = project.renaming(symbol, "ledger")
         assert hover
         assert len(renaming) == 3  # its entry, and two calls
