@@ -208,6 +208,15 @@ def test_an_open_question(archlint, incomplete, assert_passes):
     assert_passes(*SINCE)
 
 
+@follows("unused_files._verdict_on_other_environment")
+def test_a_duplicate_overlay(incomplete, assert_passes):
+    overlay = {"web.yaml": WEB, "kustomization.yaml": "resources: [web.yaml]\n"}
+    commit({f"{folder}/{name}": text for folder in ("east", "west") for name, text in overlay.items()})
+    edit("west/web.yaml", "replicas: 3", "replicas: 4")
+    incomplete(*FILES, "--env", "prod-us", step="`--from auto west`")
+    assert_passes(*SINCE, "--from", "auto", "west")
+
+
 @follows("guessed_roles.verdict_on_guess")
 def test_a_file_skipped_by_inference(incomplete, assert_passes):
     stack = "services:\n  mail:\n    image: shop/mail:1\n    deploy: {replicas: 3}\n"
