@@ -52,7 +52,7 @@ def test_several_documents_of_one_system_have_the_counts_of_a_list_made_by_hand(
 def test_an_empty_consumer_group_is_left_unset(tmp_path: Path) -> None:
     operations = receive(bindings={"kafka": {"groupId": {"const": ""}}})
     document = {"asyncapi": "3.0.0", "info": {"title": "App"}, "servers": KAFKA, "channels": CHANNEL}
-    (service,) = drafted("asyncapi", document | {"operations": operations}, tmp_path)["services"].values()
+    (service,) = drafted("asyncapi", document | {"operations": operations}, tmp_path).finished.data["services"].values()
     assert [list(consume) for consume in service["consumes"]] == [["from"]]
 
 
