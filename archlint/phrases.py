@@ -82,6 +82,10 @@ def upper_first(text: str) -> str:
     return text[:1].upper() + text[1:]
 
 
+def lower_first(text: str) -> str:
+    return text[:1].lower() + text[1:]
+
+
 def as_sentence(clause: str) -> str:
     """Return the clause with a capital letter and a full stop, or "" if it is empty."""
     return with_full_stop(upper_first(clause)) if clause else ""

@@ -119,11 +119,11 @@ def _reads_after_misses(call: Call, cache: Cache) -> Iterator[Call]:
 
 def _derived_call(send: Call | Publish, target: Component, access: str, part: float) -> Call:
     """Return a synthetic call to `target`, made by the fraction `part` of the requests that make `send`."""
-    share = send.spec.share
-    count = send.spec.per_request
-    counts = {"share": part * (1.0 if share is None else share), "per_request": 1.0 if count is None else count}
+    share = 1.0 if send.spec.share is None else send.spec.share
+    per_request = 1.0 if send.spec.per_request is None else send.spec.per_request
+    spec = _call_spec(target, access=access, only_in=send.made_for, share=part * share, per_request=per_request)
     caller = send.caller if isinstance(send, Call) else send.publisher
-    call = Call(caller, send.path, _call_spec(target, access=access, only_in=send.made_for, **counts), send.operation)
+    call = Call(caller, send.path, spec, send.operation)
     call.targets = (target,)
     return call
 

@@ -23,7 +23,7 @@ from archlint.files.files import Files
 from archlint.files.paths import with_slashes
 from archlint.files.tree import DISK
 from archlint.manifest.text.decoding import encoding_of
-from archlint.phrases import did_you_mean, with_full_stop
+from archlint.phrases import did_you_mean, lower_first, with_full_stop
 from archlint.plugin import Severity
 
 VERSION = 1
@@ -103,7 +103,7 @@ class _BaselineReader:
             conflict = (
                 " (unresolved merge conflict?)" if self._line_at(error.pos).startswith(("<<<", "===", ">>>")) else ""
             )
-            self._reject(f"invalid JSON: {_lower_first_letter(error.msg)}{conflict}", error.pos)
+            self._reject(f"invalid JSON: {lower_first(error.msg)}{conflict}", error.pos)
         except (RecursionError, ValueError) as error:
             self._reject(f"invalid baseline: {error}", 0)
         self._reject_duplicates(entries)
@@ -230,7 +230,3 @@ def _skip_separators(text: str, offset: int) -> int:
 def _reject_json_constant(name: str) -> Any:
     """Raise ValueError for `NaN` or `Infinity`, which Python's JSON decoder would accept."""
     raise ValueError(f"{name} is not a valid JSON number")
-
-
-def _lower_first_letter(message: str) -> str:
-    return message[:1].lower() + message[1:]

@@ -128,7 +128,10 @@ def _state_balancer(resource: Resource, component: Component, cloud: Cloud) -> N
     """Set the technology (ALB or NLB), idle timeout and zones of a load balancer."""
     kind = resource.get("load_balancer_type", "type")
     technology = {"network": "nlb", "application": "alb"}.get(kind.text() or "application")
-    component.state("technology", None if kind.is_hidden else technology, kind.origin if kind else resource.origin)
+    if kind.is_hidden:  # the default type doesn't apply to a value that can't be read
+        technology = None
+    origin = kind.origin if kind else resource.origin
+    component.state("technology", technology, origin)
 
     attributes = _attributes(resource, "load_balancer_attributes")
     state_seconds(component, "idle_timeout", resource.get("idle_timeout") or attributes["idle_timeout.timeout_seconds"])
