@@ -58,6 +58,8 @@ _OPERATORS = {
 _ONE_HOST = "Compose can't run replicas on multiple hosts, so move to a cluster or accept the risk."
 _BARE_POD = "A bare Pod has no replica count. Move to a `Deployment`, and set {steps}."
 _SET_KEYS = "Set {keys} to {value}."
+_DERIVED_FROM_PODS = ("replication.factor", "shards")
+"""Fields that a chart derives from its pod count, so their fixes raise `nodes`."""
 _REPLICA_FIELDS = ("replicas", "replicas.min", "replicas.max")
 _KEY_WITH_NUMBER = re.compile(r"""([A-Za-z_][\w./-]*)[ \t]*[:=][ \t]*["']?(\d+)""")
 _OBJECT_OR_PATCH = re.compile(r"apiVersion|/spec/")
@@ -354,10 +356,10 @@ def _chart_instruction(finding: ReportedFinding, subject: FixSubject, setter: st
         return Instruction()
     if subject.field == "failover":
         return redundancy_instruction(chart, subject.slug, pods=0, setter=setter)
-    if subject.field == "replication.factor":  # one data node next to an arbiter, where the fix raises `nodes`
+    if subject.field in _DERIVED_FROM_PODS:
         _, count = advice_for_field(finding.alternatives, key_route(*subject.path[:2], "nodes"))
     is_autoscaled = bool(subject.origin.partner)  # the partner is the autoscaler's maximum
-    if subject.field not in ("nodes", "replicas", "replication.factor") or is_autoscaled or not count.isdecimal():
+    if subject.field not in ("nodes", "replicas", *_DERIVED_FROM_PODS) or is_autoscaled or not count.isdecimal():
         return Instruction()
     is_single = subject.has_one_node or Trait.SINGLE_INSTANCE in finding.traits
     has_default_replicas = subject.field == "replicas" and not setter

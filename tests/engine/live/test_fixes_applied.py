@@ -137,6 +137,8 @@ SENTENCES = {
     "one member": (known("mongodb", ONE_MEMBER), r"Set `mongodb.replicaCount` to 3 in the chart values\. Caution: if"),
     "another mode": (known("mongodb", {}), "`replicaset` and .* Caution: the pods .* will get new, empty"),
     "the chart's minimum": (known("minio", {"statefulset.replicaCount": "2"}), "replicaCount` to 4"),
+    "too few shards": (known("redis-cluster", {"cluster.nodes": "4"}), r"cluster\.nodes` to 6 in"),
+    "too few shards of three pods": (known("redis-cluster", {"cluster.replicas": "2"}), r"cluster\.nodes` to 9 in"),
     "another publisher": (known("redis", {"replicas": "1"}, publisher="other"), "or an operator such as"),
     "a cluster of another publisher": (known("opensearch", {"replicas": "1"}, publisher="other"), "replicas` to 3"),
     "only the name of a chart": (own_chart("redis:7", "redis.replicas"), "or an operator such as"),

@@ -41,6 +41,7 @@ from archlint.checks.fixes.shard_counts import possible_shard_count
 from archlint.checks.fixes.spare_replicas import copies_with_a_spare, edit_copies
 from archlint.checks.fixes.zone_lists import zones_to_state
 from archlint.checks.laws.failures.single_points.causes import Weakness, weakness_of
+from archlint.fix import implied_edit
 from archlint.plugin import (
     NONE,
     Component,
@@ -117,17 +118,26 @@ def _advice_for_majority(store: Component) -> Advice:
     """Return advice to add a third shard or Sentinel, so that a majority is left to elect a new leader."""
     name = store.label
     if mode_of(store) == "cluster":
-        text = f"Run at least 3 shards of '{name}', each with a replica, so a majority survives one failure"
-        replication = replication_of(store)
-        copies_today = replication.copies.value if isinstance(replication.copies, Known) else 2
-        copies = max(2, copies_today)
-        fields = ["shards: 3", f"nodes: {3 * copies}", *zones_to_state(store, 3)]
-        if copies_today < copies and replication.copies_field == "replication.factor":
-            fields.append(f"replication.factor: {copies}")
-        return Advice("shards", with_fields(text, fields, store))
+        return Advice("shards", _advise_three_shards(store))
     place = "in a third zone" if len(zones(store)) > 1 else "on another host"
     text = f"Run a third Sentinel for '{name}' {place}, so a majority survives one failure"
     return Advice("nodes", with_fields(text, ("replication.voters: 3",), store))
+
+
+def _advise_three_shards(store: Component) -> Remedy:
+    text = f"Run at least 3 shards of '{store.label}', each with a replica, so a majority survives one failure"
+    replication = replication_of(store)
+    copies_today = replication.copies.value if isinstance(replication.copies, Known) else 2
+    copies = max(2, copies_today)
+    nodes = 3 * copies
+    fields = ["shards: 3", f"nodes: {nodes}", *zones_to_state(store, 3)]
+    counts = implied_edit("shards", "3", store) + implied_edit("nodes", str(nodes), store)
+    if copies_today < copies and replication.copies_field == "replication.factor":
+        fields.append(f"replication.factor: {copies}")
+        counts += implied_edit("replication.factor", str(copies), store)
+    fix = with_fields(text, fields, store)
+    # An imported store's fix quotes no fields, but the engine needs the counts to work out a chart's values.
+    return fix + counts if store.is_imported else fix
 
 
 def remedy_for_copies(loss: DespiteCopies) -> Remedy:
