@@ -7,6 +7,7 @@ import math
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, exceeds, round_up
 from archlint.analysis.operations.buffers import (
+    Backlog,
     Lasting,
     Outage,
     backlog_of,
@@ -17,6 +18,7 @@ from archlint.analysis.operations.buffers import (
     queue_of,
 )
 from archlint.analysis.primitives.message_loss import is_disposable
+from archlint.analysis.settings.meanings import unit_factor
 from archlint.checks.findings.assumed_harm import assume_outage_matters
 from archlint.checks.fixes.outboxes import advise_outbox
 from archlint.fix import manual_step
@@ -32,6 +34,7 @@ from archlint.plugin import (
     NotApplicable,
     Publish,
     Related,
+    Remedy,
     Topic,
     Trait,
     Unknown,
@@ -216,7 +219,6 @@ def _relay_backlog_findings(publish: Publish, topic: Topic, analyses: Analyses) 
     size_text = (
         f" ({show(endurance.size, 'B')} at {show(endurance.rate, 'B/s')})" if endurance.size and endurance.rate else ""
     )
-    enough = at_least(outage.seconds * endurance.rate, "B") if endurance.rate else at_least(outage.seconds, "s")
     yield Finding(
         at=store,
         field=backlog.field,
@@ -230,10 +232,23 @@ def _relay_backlog_findings(publish: Publish, topic: Topic, analyses: Analyses) 
         exposure=outage.seconds / endurance.seconds,
         evidence=_buffer_evidence(endurance, outage, "B", "B/s"),
         formula="space / (messages x size) >= outage" if size_text else "retention >= outage",
-        remedy=manual_step(f"Raise `{backlog.field}` to hold at least {enough.text} of unsent messages."),
+        remedy=_advise_longer_backlog(backlog, outage),
         related=(Related(publish, "writes these messages"),),
         key=f"{publish.publisher.name} {topic.name}",
     )
+
+
+def _advise_longer_backlog(backlog: Backlog, outage: Outage) -> Remedy:
+    """Return the advice to hold messages through the outage. A retention gets a value in its setting's unit."""
+    rate = backlog.lasting.rate
+    enough = at_least(outage.seconds * rate, "B") if rate else at_least(outage.seconds, "s")
+    goal = f"to hold at least {enough.text} of unsent messages."
+    retention = backlog.retention
+    # The required size depends on the store's other writes too. In a string of options, an edit would replace them all.
+    if retention is None or stated(backlog.store.spec, "settings")[retention.key] != retention.value:
+        return manual_step(f"Raise `{backlog.field}` {goal}")
+    advised = math.ceil(outage.seconds / unit_factor(retention))
+    return f"Raise `{backlog.field}` to " + edit(backlog.field, advised) + f", {goal}"
 
 
 def _full_queue_finding(consume: Consume, topic: Topic, endurance: Lasting, outage: Outage) -> Finding:

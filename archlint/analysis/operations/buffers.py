@@ -48,6 +48,8 @@ class Backlog:
     store: Datastore
     field: str
     lasting: Lasting
+    retention: configuration.Setting | None = None
+    """The setting that expires the store's log, if that is the limit."""
 
 
 def buffer_of(publish: Publish, load: Load) -> Derived[Lasting]:
@@ -117,7 +119,7 @@ def _backlogs(publish: Publish, store: Datastore, load: Load) -> Iterator[Backlo
         if log_limit := setting_for("log-size", store):
             free_bytes.append((log_limit.field, bytes_in(log_limit) or 0.0))
         if (retention := setting_for("log-retention", store)) and (seconds := seconds_in(retention)):
-            yield Backlog(store, retention.field, Lasting(seconds))
+            yield Backlog(store, retention.field, Lasting(seconds), retention)
     for field, room in free_bytes:
         if room > 0:
             lasting = _time_to_fill(publish, size=room, count=Known(1), load=load)

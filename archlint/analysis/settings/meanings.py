@@ -72,14 +72,15 @@ def switch_for(meaning: Meaning, owner: Component) -> bool | None:
 
 
 def seconds_in(setting: Setting | None) -> float | None:
-    return None if setting is None else time(setting.value, _unit_factor(setting))
+    return None if setting is None else time(setting.value, unit_factor(setting))
 
 
 def bytes_in(setting: Setting | None) -> float | None:
-    return None if setting is None else size(setting.value, _unit_factor(setting))
+    return None if setting is None else size(setting.value, unit_factor(setting))
 
 
-def _unit_factor(setting: Setting) -> float:
+def unit_factor(setting: Setting) -> float:
+    """Return how many seconds or bytes a value of 1 means for the setting."""
     from archlint.knowledge.measures import UNITS
 
     return UNITS[setting.unit].factor if setting.unit else 1.0
