@@ -353,14 +353,15 @@ class Script:
         """Return the variable that the command `: ${NAME:=default}` sets, or nothing for any other command."""
         if len(raw_words) != 2:
             return {}
-        (_, program), (_, argument) = raw_words
+        (_, program), (offset, argument) = raw_words
         variable = _VARIABLE.search(argument) if program == ":" else None
         name = variable[1] if variable else None
         if not name:
             return {}
         if not self._is_branch_taken:
             return {name: Value(UNKNOWN_TEXT, text.origin())}
-        return {name: self._expand_words(text, raw_words[1:])[0]}
+        # The variable gets the whole value, even without quotes.
+        return {name: self._expand_word(argument, text.origin(offset, offset + len(argument)))}
 
     def _record_command(
         self, text: Text, line: _Line, first_raw_word: tuple[int, str], words: list[Value], assigned: dict[str, Value]

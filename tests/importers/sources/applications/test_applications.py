@@ -523,6 +523,15 @@ CASES = {
         },
         {"processes": 7, "capacity.concurrency": 21},
     ),
+    "unquoted defaults of an empty variable and of one with two words": (
+        compose()
+        | python("", "gunicorn")
+        | {
+            "Dockerfile": 'FROM python\nENV OPTIONS="-w 5"\nCOPY run.sh /\nCMD /run.sh\n',
+            "run.sh": ": ${EXTRA:=}\n: ${OPTIONS:=-w2}\nexec gunicorn $EXTRA $OPTIONS app\n",
+        },
+        {"processes": 5},
+    ),
     "an entrypoint in the form of a shell, with an empty array": (
         compose()
         | python("", "gunicorn")
