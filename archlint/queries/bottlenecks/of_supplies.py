@@ -49,18 +49,24 @@ def limits_of_supplies(
     port_check = "LAW027" if zone_loss else "LAW026"
     new_connection_limit = sweep.options(component.system, port_check).new_connections
     limits: dict[Resource, CapacityLimit] = {}
+    shown_curves: dict[Resource, UsageCurve] = {}
     for curve in usage_curves(component, sweep.growing, new_connection_limit, zone_loss=zone_loss):
         resource = curve.today.resource
         row_name = "capacity" if resource == "rate" else resource
         key = place_of(curve.today.element), row_name, ""
-        if key in limits and curve.today.serving:
-            continue  # it already has a limit for the zone loss, which is at least as low
         kind = "consumers" if curve.today.consumes else resource
         # After a zone loss, LAW027 reports every resource except the request rate.
         code = "LAW027" if curve.loss and resource != "rate" else CODES[kind]
         start = _saturation_multiple(curve, code, component, sweep)
-        if start is not None and (start.at < 1 or _is_capacity_reliable(curve.today)):
+        if start is None or (start.at >= 1 and not _is_capacity_reliable(curve.today)):
+            continue
+        if key not in limits or not curve.today.serving:
+            shown_curves[key] = curve
             keep_first(limits, key, _usage_limit(curve, code, row_name, start, builder))
+        elif not exceeds(start.at, limits[key].at):
+            # It is full no later with all zones up, for example before a second replica starts. That sets the limit
+            # and its check, while the row still shows the usage after the zone loss.
+            limits[key] = _usage_limit(shown_curves[key], code, row_name, start, builder)
     return limits
 
 

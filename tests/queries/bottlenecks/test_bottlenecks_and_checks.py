@@ -299,3 +299,17 @@ datastores: {db: {technology: mysql, nodes: 1, capacity: {reads: 2000/s, writes:
 """)
     (wall,) = (wall for wall in headroom(load_workspace(request).analyses, request, 10).limits if wall.code == "LAW041")
     assert (wall.at, wall.used) == pytest.approx((10, 0.1))
+
+
+def test_a_zone_loss_adds_no_headroom_before_a_second_replica_starts():
+    """300/s x 100ms need 30 workers. One replica has 10, and the second only starts at 240/s."""
+    request = asking("""
+archlint: 1
+system: {name: s}
+services:
+  web: {replicas: {min: 1, max: 20}, autoscaling: {target: 80%}, zones: [a, b, c], load: {peak: 300/s},
+    capacity: {per_replica: 300/s, concurrency: 10}, latency: {p50: 100ms}}
+""")
+    room = headroom(load_workspace(request).analyses, request, 10, "zone-loss")
+    (limit,) = (limit for limit in room.limits if limit.resource == "slots")
+    assert (limit.code, limit.at) == ("LAW020", pytest.approx(1 / 3))
