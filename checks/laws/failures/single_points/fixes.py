@@ -245,9 +245,22 @@ def _advise_more_members(store: Component) -> Remedy:
         )
         # In two zones, one would hold the majority (LAW152).
         placement = zones_to_state(store, 3)
-        return with_fields(text, (f"{count_field(store)}: {next_odd}", *placement) if placement else (), store)
+        fields = (f"{count_field(store)}: {next_odd}", *placement) if placement else ()
+        return with_fields(text, fields, store) + _replace_manual_failover(store)
     # Only some nodes vote or hold a record, so more nodes change nothing.
     for field in ("voters", "replication.voters", "replication.factor"):
         if stated(store.spec, field) == members:
             return f"Set `{field}` to " + edit(field, next_odd, store) + ", so a majority survives one failure."
     return f"Run {next_odd} voting members in each quorum."
+
+
+def _replace_manual_failover(store: Component) -> Remedy:
+    """Return a sentence that updates a declared manual failover, if a surviving majority makes it automatic, or ""."""
+    is_manual = stated(store.spec, "failover.automatic") is False
+    may_leave_cluster = any(stated(store.spec, f"failover.{key}") for key in ("to", "scope", "within_region"))
+    if not is_manual or may_leave_cluster or not behaves(store, "elects-by-majority"):
+        return ""
+    advice = " The members can then elect a leader, so declare " + quoted_edit("failover.automatic: true", store)
+    if stated(store.spec, "failover.time") is not None:
+        advice += " and remove the old `failover.time`" + implied_edit("failover.time", "", store)
+    return advice + "."
