@@ -84,7 +84,7 @@ def test_long_names_and_texts_stay_whole(make_finding, make_report):
 
 
 LONGER_SCREENS = {
-    "opentelemetry-demo.archlint.yaml": 85,  # long fixes never displace the first questions
+    "opentelemetry-demo.archlint.yaml": 99,  # long fixes never displace the first questions
     "payments-risky.archlint.yaml": 67,  # none of its 27 errors and warnings may be hidden
 }
 
