@@ -32,6 +32,9 @@ _COMMENTS = {
     "<!--": r"<!--[\s\S]*?(?:-->|\Z)",
     "=begin": r"=begin(?<![^\n]=begin)[\s\S]*?(?:\n=end|\Z)",
 }
+_GAP = re.compile(r"(?=[,)\]}])|(?<=[(\[{])|(?<=[)\]}])(?=\{|\.\w+\(|->|else|catch|finally|return)")
+"""Where a line may be wrapped. An operator after a closing bracket continues the expression, so that is no gap."""
+_CHAINING = (".", "->")
 _DOCSTRING = '"""'
 _BEFORE_A_VALUE = "([{,=+%\\"
 _MAX_LOG_LINES = 30
@@ -139,7 +142,12 @@ class CodeFile:
             # A match must be a whole statement or argument: `timeout=5` must not match in `read_timeout=50`.
             start_column = start - self._line_starts[first]
             end_column = end - self._line_starts[last]
-            if start_column in self._wrap_positions(first) and end_column in self._wrap_positions(last):
+            is_whole = start_column in self._wrap_positions(first) and end_column in self._wrap_positions(last)
+            # Only a step of a call chain may be followed by another step.
+            is_extended = self.signatures[last].startswith(_CHAINING, end_column) and not self._has_comma(
+                last, end_column
+            )
+            if is_whole and (signature.startswith(_CHAINING) or not is_extended):
                 yield range(first, last + 1)
             start = self._joined_signatures.find(signature, end)
 
@@ -153,17 +161,20 @@ class CodeFile:
         """Return the offset at which each line starts in the file's joined, normalised code."""
         return [0, *accumulate(map(len, self.signatures))]
 
+    def _has_comma(self, line: int, position: int) -> bool:
+        """Return whether a comma was removed at this position of a line's signature."""
+        return position in accumulate(map(len, self.compact_lines[line].split(",")))
+
     def _wrap_positions(self, line: int) -> set[int]:
         """Return the positions in a line's signature at which a formatter may break the line."""
         breaks = {0, len(self.signatures[line])}
         position = 0
-        for character in self.compact_lines[line]:
-            if character == "," or character in CLOSING:
-                breaks.add(position)
-            if character != ",":  # signatures have no commas
-                position += 1
-            if character in OPENING or character in CLOSING:
-                breaks.add(position)
+        # Formatters don't break strings, so the commas and brackets in one don't count.
+        for index, piece in enumerate(re.split(f"({_STRING})", self.lines[line])):
+            code = _without_layout(piece)
+            if index % 2 == 0:
+                breaks.update(position + len(code[: gap.start()].replace(",", "")) for gap in _GAP.finditer(code))
+            position += len(code.replace(",", ""))  # signatures have no commas
         return breaks
 
 
