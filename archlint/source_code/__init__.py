@@ -1,0 +1,13 @@
+"""Reads idempotency keys, numbers and duplicate checks from application code. It knows nothing of manifests or git.
+
+Code is never run. It can hold secrets, so no text of it may reach a report or a cache.
+
+- `syntax/` parses each language into one shared tree, and resolves names across files.
+- `tracing/` follows a function and its helpers symbolically. The result lists its calls, with their arguments and the
+  conditions under which they happen. Most refactorings don't change it.
+- `readers/` finds a value in such a trace, and compares it with the trace of another revision.
+- `verifier.py` is the entry point. It chooses what to trace, and `shortcut.py` spares most edits that work.
+
+What differs between languages and libraries is data: `grammars.tsv`, `syntax_roles.tsv` and `code_words.tsv` in
+`knowledge/`.
+"""

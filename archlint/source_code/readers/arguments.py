@@ -1,0 +1,246 @@
+"""Finds the named values that reach a call: through its arguments, its client, a builder or a wrapper around it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import lru_cache
+from itertools import pairwise, takewhile
+
+from archlint.records import dataclass, replace
+from archlint.source_code.syntax.nodes import UnverifiableError
+from archlint.source_code.tracing.calls import is_building, is_computing, is_sending
+from archlint.source_code.tracing.conditions import ALWAYS, NEVER, Condition
+from archlint.source_code.tracing.memory import changed_objects
+from archlint.source_code.tracing.simplifying import template
+from archlint.source_code.tracing.terms import CALLS, NOTHING, NULL, SELF, SETUP, Term
+from archlint.source_code.tracing.trace import CodeTrace, Step
+from archlint.source_code.vocabulary import has_verb, has_word, is_named, plain, time_units, words_in
+
+_HEADER_LINE = re.compile(r"(\w+(?:-\w+)+): ?(.*)")
+_MAX_VALUES = 5_000
+
+
+@dataclass(frozen=True, slots=True)
+class PassedValue:
+    """A `value` that `holder` sets if `condition` is true. `labels` are its name and those of the mappings around it.
+
+    A positional argument is named after its callee. `detours` name the unknown code that it has passed through.
+    """
+
+    labels: tuple[str, ...]
+    value: Term
+    holder: Term
+    condition: Condition = ALWAYS
+    is_positional: bool = False
+    detours: frozenset[str] = frozenset()
+
+    @property
+    def position(self) -> int:
+        return self.holder.parts.index(self.value) if self.value in self.holder.parts else 0
+
+    @property
+    def name(self) -> str:
+        """Return its plain name, in which `setTimeout` equals `timeout`."""
+        words = words_in(self.labels[-1])
+        return "".join(words[1:] if len(words) > 1 and words[0] in ("set", "with") else words)
+
+
+@lru_cache(maxsize=4096)
+def values_reaching(step: Step, trace: CodeTrace) -> list[PassedValue]:
+    """Return the values that reach a step. A later one overrides an earlier one of the same name."""
+    search = _Search(step, trace)
+    wrappers = (scope for scope in step.term.scopes if scope.kind in CALLS)
+    values = [passed for term in (*wrappers, step.term) for passed in search.values_in(term, True)]
+    return [passed for passed in values if not trace.conditions.implies(step.condition, -passed.condition)]
+
+
+def calls_reached(trace: CodeTrace, is_wanted: Callable[[PassedValue], bool]) -> list[tuple[Step, list[PassedValue]]]:
+    """Return the steps that the wanted values are meant for, each with those values.
+
+    These are the first calls that send something. Failing that, they are other calls, the result, or any other step.
+    """
+    verdicts: dict[object, bool] = {}
+
+    def is_chosen(passed: PassedValue) -> bool:
+        key = passed.holder, passed.value, passed.labels
+        if key not in verdicts:
+            verdicts[key] = is_wanted(passed)
+        return verdicts[key]
+
+    ranks: tuple[Callable[[Term], bool], ...] = (
+        is_sending,
+        lambda term: _may_send(term) and term.receiver.name not in ("", *trace.entry.module.imports),
+        _may_send,
+        lambda term: term.kind == "call" and bool(term.arguments) and not _is_setter(term) and not is_computing(term),
+        lambda term: term is trace.result,
+        lambda term: True,
+    )
+    for has_rank in ranks:
+        reached: dict[Term, tuple[Step, list[PassedValue]]] = {}
+        for step in trace.steps:
+            values = list(filter(is_chosen, values_reaching(step, trace))) if has_rank(step.term) else []
+            if values and reached.keys().isdisjoint(step.term.walk()):
+                reached[step.term] = step, values
+        if reached:
+            return list(reached.values())
+    return []
+
+
+def in_effect(values: Sequence[PassedValue], step: Step, trace: CodeTrace) -> list[tuple[Condition, Term]]:
+    """Return what a step gets from values that override each other, by condition. It gets NULL where none is set."""
+    both = trace.conditions.both
+    remaining = step.condition
+    cases = []
+    for passed in reversed(values):
+        cases.append((both(remaining, passed.condition), passed.value))
+        remaining = both(remaining, -passed.condition)
+    return [(condition, value) for condition, value in (*cases, (remaining, NULL)) if condition != NEVER]
+
+
+def chain_end(step: Step, trace: CodeTrace) -> Step:
+    """Return the last step of the call chain that a step is in, because a fluent request is set up after its verb."""
+    for later in trace.steps[step.order + 1 :]:
+        if later.term.receiver is step.term and step.term not in trace.variables:
+            step = later
+    return step
+
+
+def _may_send(call: Term) -> bool:
+    is_on_client = call.receiver.kind in ("name", "input") and "timeout" not in words_in(call.name)
+    return (
+        call.kind == "call" and not (is_building(call) or is_computing(call)) and (is_on_client or not _is_setter(call))
+    )
+
+
+def _is_setter(call: Term) -> bool:
+    return has_verb("sets", call.name) or "timeout" in words_in(call.name)
+
+
+class _Search:
+    def __init__(self, step: Step, trace: CodeTrace) -> None:
+        self._step = step
+        self._trace = trace
+        self._found: dict[tuple[Term, bool], list[PassedValue]] = {}
+
+    def values_in(self, term: Term, is_receiver: bool = False) -> list[PassedValue]:
+        if (term, is_receiver) not in self._found:
+            self._found[term, is_receiver] = []  # an object may be stored in itself
+            values = list(dict.fromkeys(self._initial_values(term, is_receiver)))
+            if values and term is not self._step.term and _is_detour(term):
+                values = [replace(passed, detours=passed.detours | {plain(term.name)}) for passed in values]
+            for change in self._trace.changes.get(term.identity, ()):
+                if change.order < self._step.order or SETUP in change.term.scopes:
+                    values = self._after(change, term, values)
+            if len(values) > _MAX_VALUES:
+                raise UnverifiableError
+            self._found[term, is_receiver] = values
+        return self._found[term, is_receiver]
+
+    def _initial_values(self, term: Term, is_receiver: bool) -> Iterator[PassedValue]:
+        if is_named("drops options", term.name):
+            return
+        if term.kind in CALLS:
+            if is_receiver or not is_sending(term) or has_verb("builds", term.receiver.name):
+                # What built a request is part of it, unlike what fetched its data.
+                yield from self.values_in(term.receiver, is_receiver or is_building(term))
+                yield from self._set_by(term)
+        elif term.kind == "pair":
+            yield from self._set_by(term)
+        elif term.kind == "member":
+            if is_receiver or _passes_options(term):
+                yield from self.values_in(term.receiver, is_receiver)
+        elif term.kind == "choice":
+            for sign, part in zip((1, -1), term.parts, strict=True):
+                yield from self._nested(self.values_in(part, is_receiver), (), sign * term.condition)
+        elif term.kind == "template":
+            if term.parts[0].kind == "text" and (header := _HEADER_LINE.fullmatch(term.parts[0].name)):
+                yield PassedValue((header[1],), template([Term("text", header[2]), *term.parts[1:]], term.place), term)
+        else:
+            for position, part in enumerate(term.parts[term.kind == "callback" :]):
+                if term.kind == "collection" and part.kind not in ("pair", "spread"):
+                    yield PassedValue((str(position),), part, term, is_positional=True)
+                yield from self.values_in(part)
+
+    def _set_by(self, term: Term) -> Iterator[PassedValue]:
+        """Yield what a pair or the arguments of a call set."""
+        if term.kind == "pair":
+            yield PassedValue((term.label,), term.parts[1], term)
+            yield from self._nested(self.values_in(term.parts[1]), (term.label,))
+            return
+        arguments = term.arguments
+        if arguments and has_verb("unsets", term.name) and arguments[0].kind == "text":
+            yield PassedValue((arguments[0].name,), NULL, term)
+            return
+        for argument, following in pairwise((*arguments, NULL)):
+            if following is not NULL and _is_label(argument) and following.kind != "pair":
+                yield PassedValue((argument.name,), following, term)
+            elif argument.kind not in ("pair", "spread", "callback", "function", "collection") and not _is_unit(
+                argument
+            ):
+                value = (
+                    Term("operation", "*", (argument, following), argument.place) if _is_unit(following) else argument
+                )
+                yield PassedValue((term.name,), value, term, is_positional=True)
+            yield from self.values_in(argument)
+
+    def _after(self, change: Step, changed: Term, values: list[PassedValue]) -> list[PassedValue]:
+        """Return an object's values after an assignment to it, or a call of one of its setters."""
+        labels: tuple[str, ...] = ()
+        for owner in changed_objects(change):
+            if owner.identity == changed.identity:
+                break
+            labels = (owner.name, *labels) if owner.kind == "member" else labels
+        is_cleared = change.term.kind == "call" and change.term.name.lower() == "clear"
+        if is_cleared or (change.term.kind == "pair" and change.term.label):
+            replaced = labels if is_cleared else (*labels, change.term.label)
+            values = [
+                self._nested([old], (), -change.condition)[0] if old.labels[: len(replaced)] == replaced else old
+                for old in values
+            ]
+        # In `setTimeout(() => controller.abort(), 5000)`, the controller gets the timer's values.
+        chained = takewhile(lambda term: words_in(term.name)[:1] == ("with",), change.term.receiver.chain())
+        sources = change.term.scopes[-1:] if change.term.name == "abort" else (*chained, change.term)
+        added = (passed for source in sources for passed in self._set_by(source))
+        return [*values, *self._nested(added, labels, change.condition)]
+
+    def _nested(
+        self, values: Iterable[PassedValue], labels: tuple[str, ...], condition: Condition = ALWAYS
+    ) -> list[PassedValue]:
+        both = self._trace.conditions.both
+        return [
+            PassedValue(
+                (*labels, *old.labels),
+                old.value,
+                old.holder,
+                both(old.condition, condition),
+                old.is_positional,
+                old.detours,
+            )
+            for old in values
+        ]
+
+
+def _passes_options(member: Term) -> bool:
+    """Return whether a member stands for its object, as a result or a step of a builder does, and is no plain field."""
+    owner = member.receiver
+    is_in_builder = owner.kind == "call" and (_is_setter(owner) or is_building(owner))
+    return is_in_builder or member.name == "0" or has_word("passes options", member.name)
+
+
+def _is_detour(term: Term) -> bool:
+    """Return whether a term may drop the values that go into it, as a filter or an unknown helper may."""
+    if term.kind not in ("call", "member") or _is_setter(term) or is_building(term):
+        return False
+    return term.receiver.kind == "collection" or term.receiver in (NOTHING, SELF)
+
+
+def _is_label(argument: Term) -> bool:
+    """Return whether an argument names the next one, as in `set("Idempotency-Key", key)`."""
+    if argument.kind == "text":
+        return re.fullmatch(r"[A-Za-z][\w-]*", argument.name) is not None
+    return argument.kind in ("name", "member") and argument.name.startswith("CURLOPT_")
+
+
+def _is_unit(argument: Term) -> bool:
+    return argument.kind in ("name", "member") and argument.name.isupper() and plain(argument.name) in time_units()

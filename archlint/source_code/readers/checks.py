@@ -1,0 +1,115 @@
+"""A duplicate check in one trace: its tests, its lookups, its markers and the writes that it can prevent."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import cached_property
+
+from archlint.source_code.readers.markers import (
+    commits,
+    is_claim,
+    is_error,
+    is_failure,
+    lookup_terms,
+    markers_of,
+    may_write,
+    meaning_of,
+)
+from archlint.source_code.tracing.terms import SETUP, Term
+from archlint.source_code.tracing.trace import CodeTrace, Step
+from archlint.source_code.vocabulary import has_verb, has_word
+
+_MAX_TESTS = 8
+"""A check's truth table has a row for each combination of its tests."""
+_MARKER, _OTHER_CALL, _WRITE = 1, 10, 100
+
+
+def possible_results(step: Step, trace: CodeTrace, tests: Sequence[Term]) -> frozenset[int]:
+    """Return the rows of the tests' truth table in which a step can happen. They may be from another revision."""
+    bits = {meaning_of(test): bit for bit, test in enumerate(tests)}
+    columns = {number: bits[meaning_of(test)] for number, test in enumerate(trace.tests) if meaning_of(test) in bits}
+    return trace.conditions.possible_rows(step.condition, columns, len(tests))
+
+
+def check_with(tests: Sequence[Term], trace: CodeTrace) -> DuplicateCheck | None:
+    """Return the check that these tests make, or None if they protect no write."""
+    tests = list({meaning_of(test): test for test in tests}.values())
+    for chosen in ([test for test in tests if not is_failure(test, trace)], tests):
+        if 0 < len(chosen) <= _MAX_TESTS and (check := DuplicateCheck(trace, chosen)).writes:
+            return check
+    return None
+
+
+class DuplicateCheck:
+    """`queries` are the steps among the `lookups`. `tests` include those under which the check is skipped."""
+
+    def __init__(self, trace: CodeTrace, tests: Sequence[Term]) -> None:
+        self.trace = trace
+        self.own_tests = tests
+        self.lookups = [term for test in tests for term in lookup_terms(test, trace)]
+        self.queries = [step for step in trace.steps if step.term in self.lookups and SETUP not in step.term.scopes]
+        self.markers = markers_of(self.lookups, trace)
+        meanings = {meaning_of(test) for test in tests}
+        self._numbers = {number for number, test in enumerate(trace.tests) if meaning_of(test) in meanings}
+        steps = (step for step in trace.steps if self._numbers & trace.conditions.tests_in(step.condition))
+        self._dependent = [step for step in steps if may_write(step) and step not in self.queries]
+        self.tests = list({meaning_of(test): test for test in (*tests, *self._enclosing_tests())}.values())
+
+    def _enclosing_tests(self) -> list[Term]:
+        """Return the other tests that let the main write go ahead, such as the first in `if key and seen(key)`."""
+        write = max(self._dependent, key=self.weight, default=None)
+        if write is None or len(possible_results(write, self.trace, self.own_tests)) < 2 ** len(self.own_tests):
+            return []
+        conditions = self.trace.conditions
+        tests = []
+        for test in map(conditions.test, sorted(self._numbers)):
+            if_true = conditions.given(write.condition, test)
+            if_false = conditions.given(write.condition, -test)
+            tests += self.trace.tests_in(conditions.given(if_true, if_false))
+            tests += self.trace.tests_in(conditions.given(if_false, if_true))
+        return tests
+
+    def weight(self, step: Step) -> int:
+        """Return how likely a step is to be the write that the check is for."""
+        if step in self.markers or any(commits(step, marker) for marker in self.markers):
+            return _MARKER
+        return _WRITE if has_verb("writes", step.term.name) or step.term.name == "fetch" else _OTHER_CALL
+
+    @cached_property
+    def writes(self) -> list[Step]:
+        """Return the writes on the side that does the work, the likeliest first. The other side may only audit."""
+        sides: dict[frozenset[int], list[Step]] = {}
+        for step in self._dependent if len(self.tests) <= _MAX_TESTS else ():
+            rows = possible_results(step, self.trace, self.tests)
+            if len(rows) < 2 ** len(self.tests):
+                sides.setdefault(rows, []).append(step)
+
+        def rank(rows: frozenset[int]) -> tuple[bool, int, int]:
+            has_marker = any(step in self.markers for step in sides[rows])
+            return has_marker, sum(map(self.weight, sides[rows])), sides[rows][-1].order
+
+        main = max(sides, key=rank, default=frozenset())
+        writes = [step for rows, steps in sides.items() if rows & main for step in steps]
+        return sorted(writes, key=lambda step: -self.weight(step))
+
+    @cached_property
+    def clarity(self) -> int:
+        """Return how much it looks like a duplicate check, from 0 for any condition to 4 for an atomic claim."""
+        return max(map(self.clarity_of, self.own_tests))
+
+    def clarity_of(self, test: Term) -> int:
+        lookups = lookup_terms(test, self.trace)
+        calls = [term for term in lookups if term.kind == "call"]
+        if any(map(is_claim, calls[:1])) and not is_error(test, self.trace):
+            return 4
+        variables = (name for term in lookups for name, _ in self.trace.variables.get(term, ()))
+        if any(has_word("duplicate", name) for name in (*variables, *(term.name for term in lookups))):
+            return 3
+        if test.kind == "raises" or any(map(is_claim, calls)):
+            return int(any(has_verb("inserts", call.name) or is_claim(call) for call in calls))
+        is_result_of_write = any(has_verb("writes", call.name) and "exec" not in call.name.lower() for call in calls)
+        if is_result_of_write or is_failure(test, self.trace) or not markers_of(lookups, self.trace):
+            return 0
+        # Going ahead only if a record exists is more likely a null check.
+        goes_ahead_if_true = all(possible_results(write, self.trace, [test]) == {1} for write in self.writes)
+        return 1 if goes_ahead_if_true and test.kind != "operation" else 2

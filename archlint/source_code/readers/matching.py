@@ -1,0 +1,182 @@
+"""Pairs the steps of two revisions' traces, and finds the unknown code that the second adds."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence, Set
+from functools import cached_property, lru_cache
+from itertools import islice, product
+
+from archlint.records import replace
+from archlint.source_code.readers.outcomes import EditOutcome, Happening, Standing, worst_of
+from archlint.source_code.readers.quantities import quantity_of
+from archlint.source_code.tracing.calls import is_computing, is_sending
+from archlint.source_code.tracing.terms import CALLS, LITERALS, NOTHING, SELF, Term
+from archlint.source_code.tracing.trace import CodeTrace, Step
+from archlint.source_code.vocabulary import has_verb, has_word, is_named, plain
+
+_MAX_COMPARED_TERMS = 80
+_MAX_NAMESAKES = 60
+
+
+class TracePair:
+    def __init__(self, base: CodeTrace, head: CodeTrace) -> None:
+        self.base = base
+        self.head = head
+        self._successors: dict[Step, Step] = {}
+        self._copies: dict[Step, list[Step]] = {}
+        self.added: list[Step] = []
+        """The steps of the head that succeed none of the base."""
+        old_steps = _by_name(base)
+        for name, new_steps in _by_name(head).items():
+            self._pair(old_steps.get(name, []), new_steps)
+
+    def _pair(self, old_steps: list[Step], new_steps: list[Step]) -> None:
+        """Pair steps of one name, the most similar first."""
+        pairs = list(zip(old_steps, new_steps, strict=False))
+        is_same = [step.term.spelling for step in old_steps] == [step.term.spelling for step in new_steps]
+        if not is_same and len(pairs) <= _MAX_NAMESAKES:
+            pairs = sorted(product(old_steps, new_steps), key=lambda pair: -_similarity(*pair))
+        unpaired = dict.fromkeys(new_steps)
+        for old, new in pairs:
+            if old not in self._successors and new in unpaired:
+                self._successors[old] = new
+                del unpaired[new]
+        for new in unpaired:
+            self.added.append(new)
+            original = next((old for old, other in pairs if other is new), None)
+            if original and original.owner.spelling == new.owner.spelling:
+                self._copies.setdefault(original, []).append(new)
+
+    def successor(self, step: Step) -> Step | None:
+        return self._successors.get(step)
+
+    def replacement(self, step: Step, fits: Callable[[Step], bool]) -> Step | None:
+        """Return a step's successor, or else a new step that `fits`, or another request of the same client."""
+        if step in self._successors:
+            return self._successors[step]
+        requests = [new for new in self.added if is_sending(new.term)]
+        fitting = filter(fits, requests if is_sending(step.term) else self.added)
+        same_client = (
+            new for new in requests if new.owner is not NOTHING and new.owner.spelling == step.owner.spelling
+        )
+        return next(fitting, None) or next(same_client, None)
+
+    def copies(self, step: Step) -> list[Step]:
+        """Return the further calls of the same method that the head adds."""
+        return self._copies.get(step, [])
+
+    def compare_calls(self, old: Step, new: Step, compare: Callable[[Step], EditOutcome]) -> EditOutcome:
+        """Return the worst outcome of a call's successor and of its copies."""
+        outcomes = [replace(compare(new), target=new.term.place)]
+        if helpers := self._new_helpers_on(new):
+            lines = [helper.place for helper in helpers]
+            outcomes.append(
+                replace(
+                    outcomes[0], standing=Standing.UNKNOWN, happening=Happening.OVERRIDDEN, lines=lines, terms=helpers
+                )
+            )
+        for copy in self.copies(old):
+            outcome = compare(copy)
+            if outcome.standing is not Standing.HOLDS and not self.is_same_call(old, copy):
+                outcome = EditOutcome(Standing.UNKNOWN, Happening.NEW_CALL, outcomes[0].place, [copy.term.place])
+            outcomes.append(outcome)
+        return worst_of(outcomes)
+
+    def _new_helpers_on(self, call: Step) -> list[Term]:
+        """Return the new, unknown functions that get a call's request or options before it, and may change them."""
+        carriers = call.term.walk(self._carriers_in)
+        objects = {
+            term for term in carriers if term.kind == "collection" or (term.kind in CALLS and term in self.head.changes)
+        }
+        steps = (step for step in self.added if step.is_statement and step.order < call.order)
+        helpers = (
+            step.term for step in steps if step.owner in (NOTHING, SELF) and not has_verb("reads", step.term.name)
+        )
+        return [helper for helper in helpers if not objects.isdisjoint(helper.arguments)]
+
+    def is_same_call(self, old: Step, copy: Step) -> bool:
+        """Return whether a copy sends what the old call did, so that it is another path of that call."""
+        return bool(copy.term.arguments) and _names_in(copy.term) <= _names_in(old.term)
+
+    def new_helpers(self) -> list[Term]:
+        """Return the added calls of unknown code that may do anything: plain functions, and calls for their effect."""
+        calls = (step for step in self.added if step.term.kind == "call" and not is_computing(step.term))
+        own = (step.term for step in calls if step.owner in (NOTHING, SELF) or step.is_statement)
+        return [term for term in own if plain(term.name) not in self._base_names]
+
+    def without_value(self, step: Step, signs: Sequence[str], happening: Happening) -> EditOutcome:
+        """Return the outcome for a call that has lost a value, which is certain unless new code may provide it."""
+        carriers = list(step.term.walk(self._carriers_in))[1:]
+        unknown = (term for term in carriers if term.kind in ("name", "input", "member", "call", "new"))
+        new = [term for term in unknown if plain(term.name) not in self._base_names]
+        harmless = {owner for term in carriers if is_named("empty option", term.name) for owner in term.chain()}
+        harmless.update(inner for term in carriers if quantity_of(term) for inner in term.walk())
+        doubts = [term for term in new if term not in harmless and _may_be_options(term)]
+        objects = {term.identity for term in carriers if term.kind not in LITERALS}
+        wrappers = {scope.place for scope in step.term.scopes}
+        for helper in self.new_helpers():
+            is_given_request = any(argument.identity in objects for argument in helper.arguments)
+            if helper.place in wrappers or (is_given_request and helper is not step.term and helper not in carriers):
+                doubts.append(helper)
+        for added in self.added:  # such as a global default
+            is_setter = any(sign in plain(added.term.label) for sign in signs) and added.term is not self.head.result
+            if is_setter and added.term not in carriers and not has_word("partial timeout", added.term.label):
+                doubts.append(added.term)
+        if doubts:
+            return EditOutcome(Standing.UNKNOWN, Happening.UNRESOLVED, None, [step.term.place], [*doubts, *new])
+        return EditOutcome(Standing.BROKEN, happening, None, [step.term.place], new)
+
+    def _carriers_in(self, term: Term) -> Iterator[Term]:
+        if term.kind == "pair":
+            yield from term.parts[1:] if has_word("options", term.label) else ()
+        elif term.kind != "template" and not (term.arguments and term.arguments[0].name.count("-")):
+            yield from term.parts
+        elif term.kind in CALLS:  # it sets a header, whose value carries nothing else
+            yield term.receiver
+        yield from (step.term for step in self.head.changes.get(term.identity, ()) if step.term.kind == "pair")
+
+    @cached_property
+    def _base_names(self) -> set[str]:
+        return {plain(term.name) for term in all_terms(self.base)}
+
+
+def _may_be_options(term: Term) -> bool:
+    """Return whether a new term may be a client or its options, rather than a step of a builder or a record's field."""
+    if term.kind == "new":
+        return has_word("middleware", term.name)
+    return term.receiver in (NOTHING, SELF) or has_word("options", term.name) or has_word("middleware", term.name)
+
+
+@lru_cache(maxsize=64)
+def paired(base: CodeTrace, head: CodeTrace) -> TracePair:
+    return TracePair(base, head)
+
+
+def all_terms(trace: CodeTrace) -> Iterator[Term]:
+    return terms_in([*(step.term for step in trace.steps), *trace.tests])
+
+
+def terms_in(terms: Iterable[Term]) -> Iterator[Term]:
+    return islice(Term("collection", parts=terms).walk(), 1, None)
+
+
+def overlap_of(first: Set[object], second: Set[object]) -> float:
+    """Return the share of their members that two sets have in common."""
+    return len(first & second) / (len(first | second) or 1)
+
+
+def _by_name(trace: CodeTrace) -> dict[str, list[Step]]:
+    steps: dict[str, list[Step]] = {}
+    for step in trace.steps:
+        name = f"{step.term.kind} {plain(step.term.label)}"
+        steps.setdefault("" if step.term is trace.result else name, []).append(step)
+    return steps
+
+
+def _similarity(old: Step, new: Step) -> float:
+    return (old.owner.name == new.owner.name) + overlap_of(_names_in(old.term), _names_in(new.term))
+
+
+@lru_cache(maxsize=1024)
+def _names_in(term: Term) -> frozenset[str]:
+    return frozenset(inner.name for inner in islice(term.walk(), _MAX_COMPARED_TERMS))

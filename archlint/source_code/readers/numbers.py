@@ -1,0 +1,294 @@
+"""Reads a number where it is used, and compares it with the declared one."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Container, Sequence
+
+from archlint.records import dataclass, replace
+from archlint.source_code.readers.arguments import PassedValue, calls_reached, chain_end, in_effect, values_reaching
+from archlint.source_code.readers.matching import TracePair, paired, terms_in
+from archlint.source_code.readers.number_forms import (
+    ROUNDS,
+    bounds_in,
+    is_attribute,
+    is_in_payload,
+    is_known,
+    is_operand,
+    is_unlimited,
+    names_of,
+    part_bounded,
+    running_races,
+    wrappers_with,
+)
+from archlint.source_code.readers.outcomes import EditOutcome, Happening, Standing, worst_of
+from archlint.source_code.readers.quantities import CodeQuantity, alternatives_of, quantity_of
+from archlint.source_code.tracing.calls import is_sending
+from archlint.source_code.tracing.terms import CodeLine, Term
+from archlint.source_code.tracing.trace import CodeTrace, Step
+from archlint.source_code.vocabulary import has_word, is_named, plain, time_units, words_in
+
+_TIME_SCALES = (1, 1e-3, 60, 3600, 86_400)
+
+
+@dataclass(frozen=True, slots=True)
+class NumberReader:
+    """Looks for a number that is `declared`, in seconds if it `is_duration`. `signs` are parts of its typical names.
+
+    With `counts_first_attempt`, 3 retries in code are 4. With `may_differ`, the only number with such a name on the
+    cited lines is read even if it has another value.
+    """
+
+    declared: float
+    is_duration: bool
+    signs: tuple[str, ...]
+    counts_first_attempt: bool = False
+    may_differ: bool = False
+
+    def __call__(self, trace: CodeTrace, cited: Container[CodeLine] | None) -> list[NumberReading]:
+        def is_cited(passed: PassedValue) -> bool:
+            if quantity_of(passed.value) is None or is_operand(passed, trace):
+                return False
+            lines = (*trace.lines_of([passed.holder, *passed.value.walk()]), *trace.uses.get(passed.value, ()))
+            return cited is None or any(line in cited for line in lines)
+
+        def read(*, needs_sign: bool, needs_value: bool) -> list[NumberReading]:
+            def is_wanted(passed: PassedValue) -> bool:
+                has_name = not needs_sign or self.has_sign(passed, trace)
+                return has_name and is_cited(passed) and (not needs_value or bool(self.conversion(passed, trace)))
+
+            bounds = [(step, [passed]) for step, passed in bounds_in(trace) if is_wanted(passed)]
+            # A count of attempts belongs to its decorator or wrapper, whichever calls are inside.
+            wrappers = [] if self.is_duration else wrappers_with(is_wanted, trace)
+            readings: list[NumberReading] = []
+            for step, values in bounds or wrappers or calls_reached(trace, is_wanted):
+                whole = [passed for passed in values if not part_bounded(passed)]
+                by_name = {passed.name: passed for passed in whole or values}
+                readings += (NumberReading(self, trace, step, passed) for passed in by_name.values())
+            return [reading for reading in readings if reading.is_in_effect]
+
+        readings = read(needs_sign=True, needs_value=True)
+        if not readings and self.may_differ:
+            others = read(needs_sign=True, needs_value=False)
+            readings = others if len({reading.number for reading in others}) == 1 else []
+        if not readings and cited is not None:
+            others = read(needs_sign=False, needs_value=True)
+            # Two equal numbers on a line, neither with a typical name, can't be told apart.
+            literals = {frozenset(term for term in reading.terms if term.kind == "number") for reading in others}
+            readings = others if len(literals) == 1 else []
+        return readings
+
+    def has_sign(self, passed: PassedValue, trace: CodeTrace) -> bool:
+        names = [*passed.labels[-2:], *(name for name, _ in trace.variables.get(passed.value, ()))]
+        if "timeout" in self.signs and is_named("takes a timeout", passed.name):
+            return True
+        is_time = any(has_word("waiting", name) for name in names)
+        if is_time and not self.is_duration:  # `retry_delay` is no count of retries
+            return False
+        return any(plain(sign) in plain(name) for sign in self.signs for name in names)
+
+    def typical_conversion(self, passed: PassedValue, trace: CodeTrace) -> tuple[float, int]:
+        """Return the factor and offset that a setting's name and language suggest for a bare number."""
+        if not self.is_duration:
+            return 1, int(self.counts_first_attempt and "retr" in passed.name and "attempts" not in passed.name)
+        units = [time_units()[word] for word in words_in(passed.labels[-1]) if word in time_units()]
+        return units[-1] if units else trace.entry.module.grammar.bare_unit, 0
+
+    def conversion(self, passed: PassedValue, trace: CodeTrace) -> tuple[float, int] | None:
+        """Return a factor and offset that give the declared number, or None if there are none."""
+        quantity = quantity_of(passed.value)
+        if quantity is None or (quantity.is_duration and not self.is_duration):
+            return None
+        conversions = [self.typical_conversion(passed, trace)]
+        if self.is_duration and time_units().keys().isdisjoint(words_in(passed.labels[-1])):
+            conversions += ((scale, 0) for scale in _TIME_SCALES)
+        elif self.counts_first_attempt and passed.labels != (ROUNDS,):
+            conversions += ((1, 0), (1, 1))  # libraries disagree on whether the first attempt counts
+        return next((found for found in conversions if math.isclose(_converted(quantity, found), self.declared)), None)
+
+
+class NumberReading:
+    """The number that is `passed` to a `step`."""
+
+    def __init__(self, reader: NumberReader, trace: CodeTrace, step: Step, passed: PassedValue) -> None:
+        quantity = quantity_of(passed.value)
+        assert quantity is not None
+        self.trace = trace
+        self.place = passed.holder.place
+        self.target = step.term.place
+        self.terms: Sequence[Term] = list(passed.value.walk())
+        self.signs: Sequence[str] = tuple(map(plain, reader.signs)) or (passed.name,)
+        self.clarity = 1
+        self.is_sent = is_sending(step.term)
+        self._reader = reader
+        self._step = step
+        self._passed = passed
+        self._quantity = quantity
+        self._conversion = reader.conversion(passed, trace) or reader.typical_conversion(passed, trace)
+        self.number = _converted(quantity, self._conversion)
+
+    def check(self) -> EditOutcome:
+        lines = self.trace.lines_of(self.terms)
+        if not math.isclose(self.number, self._reader.declared):
+            numbers = self._reader.declared, self.number
+            labels = names_of(self._passed, self.trace)
+            return EditOutcome(Standing.BROKEN, Happening.OTHER_NUMBER, self.place, lines, (), numbers, labels=labels)
+        is_sole = all(quantity_of(value) == self._quantity for value in self._values_in_base())
+        has_other_unit = self._conversion != self._reader.typical_conversion(self._passed, self.trace)
+        is_certain = is_sole and not (has_other_unit and self._passed.name == "timeout")
+        return EditOutcome(Standing.HOLDS if is_certain else Standing.UNKNOWN, None, self.place, lines)
+
+    @property
+    def is_in_effect(self) -> bool:
+        """Return whether the step can get this number, and not only one that overrides it."""
+        return self._passed.value in self._values_in_base()
+
+    def _at_same_position(self, namesakes: list[PassedValue]) -> list[PassedValue]:
+        """Return the positional arguments that stand where this one does, or else all."""
+        mine = self._passed
+        return [passed for passed in namesakes if mine.is_positional and passed.position == mine.position] or namesakes
+
+    def _values_in_base(self) -> list[Term]:
+        rivals = self._rivals(self._step, self.trace) or [self._passed]
+        namesakes = [passed for passed in rivals if passed.name == self._passed.name]
+        return [
+            value for _, value in in_effect(self._at_same_position(namesakes) or [self._passed], self._step, self.trace)
+        ]
+
+    def _rivals(self, step: Step, trace: CodeTrace) -> list[PassedValue]:
+        """Return the values on a step that may set the same thing as this one."""
+        mine = self._passed
+        rivals = []
+        for passed in values_reaching(step, trace):
+            is_result = step.term is trace.result and len(passed.labels) == len(mine.labels) == 1
+            is_namesake = passed.name == mine.name and not (passed.name.isdigit() and passed.labels != mine.labels)
+            is_alike = is_namesake or is_result or self._reader.has_sign(passed, trace)
+            if is_alike and part_bounded(passed) == part_bounded(mine) and not is_operand(passed, trace):
+                rivals.append(passed)
+        rivals = [passed for passed in rivals if is_in_payload(passed) == is_in_payload(mine)]
+        if not self.is_sent:  # a mapping of settings may have a `timeout` for each of several clients
+            siblings = {passed.labels for passed in values_reaching(self._step, self.trace)} - {mine.labels}
+            rivals = [passed for passed in rivals if passed.labels not in siblings]
+            rivals = [passed for passed in rivals if passed.labels == mine.labels] or rivals
+        # Of `timeout=Timeout(5)` keep the 5, and of `WithTimeout(ctx, 5)` too.
+        parts = (passed for passed in values_reaching(step, trace) if part_bounded(passed))
+        holders = {passed.holder for passed in (*rivals, *parts) if is_known(passed.value)}
+        return [
+            passed
+            for passed in rivals
+            if is_known(passed.value)
+            or (passed.holder not in holders and holders.isdisjoint((*passed.value.chain(), *passed.value.parts)))
+        ]
+
+    def compare(self, head: CodeTrace) -> EditOutcome:
+        if any(step is self._step for step, _ in bounds_in(self.trace)):
+            return self._compare_bound(head)
+        pair = paired(self.trace, head)
+        step = pair.replacement(self._step, lambda new: bool(self._rivals(new, head)))
+        if step is None and any(self._step.term in other.term.scopes for other in self.trace.steps):
+            inner = (pair.successor(other) for other in self.trace.steps if self._step.term in other.term.scopes)
+            step = next(filter(None, inner), None)  # a wrapper is gone, but what it limited may remain
+        if step is None:
+            return EditOutcome(Standing.UNKNOWN, Happening.CALL_GONE, terms=[new.term for new in pair.added])
+        return pair.compare_calls(self._step, step, lambda new: self._compare_step(new, pair))
+
+    def _compare_bound(self, head: CodeTrace) -> EditOutcome:
+        old = [step for step, passed in bounds_in(self.trace) if passed.labels == self._passed.labels]
+        new = [passed for _, passed in bounds_in(head) if passed.labels == self._passed.labels]
+        if len(old) != len(new):
+            return EditOutcome(Standing.UNKNOWN, Happening.NUMBER_MOVED)
+        passed = new[old.index(self._step)]
+        return self._compare_value(passed.value, passed, head)
+
+    def _compare_step(self, step: Step, pair: TracePair) -> EditOutcome:
+        head = pair.head
+        if not self._rivals(step, head):
+            step = chain_end(step, head)
+        other_names = {passed.name for passed in self._rivals(self._step, self.trace)} - {self._passed.name}
+        rivals = self._rivals(step, head)
+        rivals = [passed for passed in rivals if passed.name not in other_names] or rivals
+        if not self.is_sent and running_races(self.trace) != running_races(head):
+            return EditOutcome(Standing.UNKNOWN, Happening.NUMBER_MOVED, step.term.place, [step.term.place])
+        if not rivals:
+            return self._without_number(step, pair)
+        names = list(dict.fromkeys(passed.name for passed in rivals))
+        if self._passed.name in names and not self._reader.is_duration:
+            names = [self._passed.name]  # another count is a further layer, and overrides nothing
+        outcomes = [self._compare_namesakes([new for new in rivals if new.name == name], step, head) for name in names]
+        worst = worst_of(outcomes)
+        # It isn't known which of two different settings wins.
+        is_split = any(outcome.standing is not worst.standing for outcome in outcomes)
+        return replace(worst, standing=Standing.UNKNOWN, happening=Happening.NUMBER_MOVED) if is_split else worst
+
+    def _without_number(self, step: Step, pair: TracePair) -> EditOutcome:
+        old_names = {passed.name for passed in values_reaching(self._step, self.trace)}
+        for passed in values_reaching(step, pair.head):
+            is_elsewhere = is_in_payload(passed) or part_bounded(passed) or is_operand(passed, pair.head)
+            if passed.name not in old_names and not is_elsewhere and quantity_of(passed.value) == self._quantity:
+                return EditOutcome(Standing.UNKNOWN, Happening.NUMBER_MOVED, passed.holder.place, [passed.holder.place])
+        return pair.without_value(step, self.signs, Happening.NO_NUMBER)
+
+    def _compare_namesakes(self, namesakes: list[PassedValue], step: Step, head: CodeTrace) -> EditOutcome:
+        mine = self._passed
+        namesakes = self._at_same_position(namesakes)
+        values = [value for _, value in in_effect(namesakes, step, head)]
+        others = {value.spelling for value in self._values_in_base() if value.spelling != mine.value.spelling}
+        values = [value for value in values if value.spelling not in others] or [namesakes[0].value]
+        if is_attribute(mine, self.trace):  # it may not override a new argument of the constructor
+            old = {passed.value.spelling for passed in self._rivals(self._step, self.trace)}
+            for new in namesakes:
+                if new.value.spelling not in old and new.value not in values:
+                    return EditOutcome(
+                        Standing.UNKNOWN, Happening.OVERRIDDEN, namesakes[-1].holder.place, [new.holder.place]
+                    )
+        passed_with = {passed.value: passed for passed in namesakes}
+        return worst_of([self._compare_value(value, passed_with.get(value, namesakes[-1]), head) for value in values])
+
+    def _compare_value(self, value: Term, passed: PassedValue, head: CodeTrace, depth: int = 4) -> EditOutcome:
+        terms = list(terms_in([value]))
+        lines = [passed.holder.place, *head.lines_of(terms)]
+        holding = EditOutcome(Standing.HOLDS, None, passed.holder.place, lines, terms, labels=names_of(passed, head))
+        quantity = quantity_of(value)
+        if is_unlimited(value) or (quantity and quantity.value <= 0 < self.number and "timeout" in self._reader.signs):
+            return replace(holding, standing=Standing.BROKEN, happening=Happening.NO_NUMBER)
+        if quantity is None and depth and (alternatives := alternatives_of(value)):
+            return worst_of([self._compare_value(part, passed, head, depth - 1) for part in alternatives])
+        if quantity is None:
+            return replace(holding, standing=Standing.UNKNOWN, happening=Happening.NUMBER_UNKNOWN)
+        has_unit = not time_units().keys().isdisjoint(words_in(passed.labels[-1]) + words_in(self._passed.labels[-1]))
+        is_same_setting = passed.name == self._passed.name or (passed.holder is head.result and not has_unit)
+        number = _converted(
+            quantity, self._conversion if is_same_setting else self._reader.typical_conversion(passed, head)
+        )
+        if not math.isclose(number, self.number) and not math.isclose(number, self._reader.declared):
+            numbers = self.number, number
+            return replace(holding, standing=Standing.BROKEN, happening=Happening.OTHER_NUMBER, numbers=numbers)
+        if quantity.is_default and self._overrides(terms) - self._overrides(self.terms):
+            return replace(holding, standing=Standing.UNKNOWN, happening=Happening.NUMBER_UNKNOWN)
+        if self._may_be_ignored(passed, head):
+            return replace(holding, standing=Standing.UNKNOWN, happening=Happening.NUMBER_MOVED)
+        return holding
+
+    @staticmethod
+    def _overrides(terms: Sequence[Term]) -> set[str]:
+        """Return the names of the variables and settings that may replace a default."""
+        return {term.name for term in terms if term.kind in ("text", "member") and not quantity_of(term)}
+
+    def _may_be_ignored(self, passed: PassedValue, head: CodeTrace) -> bool:
+        """Return whether the number is now an option or an attribute that the library may not read."""
+        mine = self._passed
+        if passed.detours - mine.detours:
+            return True
+        if passed.is_positional or passed.holder is head.result:
+            return False
+        was_other_option = mine.is_positional and len(mine.labels) > 1 and passed.labels[-1] not in mine.labels[:-1]
+        if passed.name != mine.name or was_other_option:
+            return True
+        # A constructor may use its argument at once, as one that opens a socket does.
+        was_argument = any(mine.holder in step.term.arguments for step in self.trace.steps)
+        return was_argument and is_attribute(passed, head)
+
+
+def _converted(quantity: CodeQuantity, conversion: tuple[float, int]) -> float:
+    factor, offset = conversion
+    return quantity.value if quantity.is_duration else quantity.value * factor + offset

@@ -1,0 +1,146 @@
+"""An idempotency key in one trace: it must reach the write on every path, and be the same on each attempt."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import cached_property
+
+from archlint.source_code.readers.arguments import PassedValue, in_effect, values_reaching
+from archlint.source_code.readers.outcomes import EditOutcome, Extent, Happening, Standing
+from archlint.source_code.readers.stability import changing_terms, ingredients_of, is_stored
+from archlint.source_code.tracing.calls import is_building, is_computing, is_retry
+from archlint.source_code.tracing.conditions import NEVER, Condition
+from archlint.source_code.tracing.terms import LITERALS, NOTHING, SETUP, Term
+from archlint.source_code.tracing.trace import CodeTrace, Step
+from archlint.source_code.vocabulary import has_part, has_word, is_named
+
+
+class SentKey:
+    """The key `passed` to a `write`."""
+
+    def __init__(self, trace: CodeTrace, write: Step, passed: PassedValue) -> None:
+        self.trace = trace
+        self.place = passed.holder.place
+        self.target = write.term.place
+        self.signs: Sequence[str] = ("idempoten",) if passed.is_positional else ("idempoten", passed.name)
+        self.clarity = 1
+        self.is_sent = write.term.kind == "call" and not is_building(write.term)
+        self._write = write
+        self._passed = passed
+        namesakes = [other for other in values_reaching(write, trace) if self._is_namesake(other)]
+        self._cases = [
+            case for condition, value in in_effect(namesakes, write, trace) for case in self._split(condition, value)
+        ]
+        self._keys = [value for _, value in self._cases if not is_empty(value)]
+        self.terms: Sequence[Term] = [term for key in self._keys for term in ingredients_of(key, trace)]
+
+    def _is_namesake(self, other: PassedValue) -> bool:
+        passed = self._passed
+        if other.name != passed.name or is_free_data(other) != is_free_data(passed):
+            return False
+        if not passed.is_positional or not other.is_positional:
+            return other.holder not in passed.value.walk()
+        return other.position == passed.position and other.holder not in passed.value.walk()
+
+    def _split(self, condition: Condition, value: Term, depth: int = 4) -> Iterator[tuple[Condition, Term]]:
+        """Yield each alternative of a value, with its condition."""
+        if value.kind != "choice" or not depth:
+            yield condition, value
+            return
+        for sign, part in zip((1, -1), value.parts, strict=True):
+            if (narrowed := self.trace.conditions.both(condition, sign * value.condition)) != NEVER:
+                yield from self._split(narrowed, part, depth - 1)
+
+    def _outcome(self, standing: Standing, happening: Happening | None = None) -> EditOutcome:
+        lines = [self.place, *self.trace.lines_of(self.terms)]
+        return EditOutcome(standing, happening, self.place, lines, self.terms)
+
+    @cached_property
+    def _deciding_tests(self) -> list[Term]:
+        """Return the tests that decide which key the write gets."""
+        conditions = [self.trace.conditions.given(condition, self._write.condition) for condition, _ in self._cases]
+        conditions += (term.condition for term in self.terms if term.kind == "choice")
+        return [test for condition in conditions for test in self.trace.tests_in(condition)]
+
+    @property
+    def _has_gap(self) -> bool:
+        return len(self._keys) < len(self._cases)
+
+    @cached_property
+    def _faults(self) -> list[EditOutcome]:
+        """Return each way in which the key is missing or unstable, the worst first."""
+        if not self._keys:
+            return [self._outcome(Standing.BROKEN, Happening.NO_KEY)]
+        keys = *self._keys, *self._later_keys()
+        faults = [self._instability(*found) for key in keys for found in changing_terms(key, self.trace)]
+        if self._has_gap:
+            # `if key: send(key)` only omits a key that the caller didn't have.
+            is_optional = all(map(self._tests_presence, self._deciding_tests))
+            standing = Standing.UNKNOWN if is_optional else Standing.BROKEN
+            faults.append(self._outcome(standing, Happening.KEY_ON_SOME_PATHS))
+        return sorted(faults, key=lambda fault: (-fault.standing, fault.extent is Extent.RERUNS))
+
+    def _tests_presence(self, test: Term) -> bool:
+        """Return whether a test only asks if one of the key's alternatives exists."""
+        alternatives = (*self._keys, *(part for term in self.terms if term.kind == "choice" for part in term.parts))
+        return any(term.identity == test.identity for key in alternatives for term in key.chain())
+
+    def _later_keys(self) -> Iterator[Term]:
+        """Yield what the retry sets the key to after the write, for the next attempt."""
+        retries = set(filter(is_retry, self._write.term.scopes))
+        objects = (term for term in self._write.term.walk() if retries.isdisjoint(term.scopes)) if retries else ()
+        for change in (step for term in objects for step in self.trace.changes.get(term.identity, ())):
+            if change.order > self._write.order and not retries.isdisjoint(change.term.scopes):
+                values = values_reaching(change, self.trace)
+                yield from (new.value for new in values if new.holder is change.term and self._is_namesake(new))
+
+    def _instability(self, term: Term, happening: Happening) -> EditOutcome:
+        retries = list(filter(is_retry, self._write.term.scopes))
+        is_made_once = self._client_retries() if not retries else set(retries).isdisjoint(term.scopes)
+        extent = Extent.RERUNS if is_made_once else Extent.ALL
+        is_kept = happening is not Happening.COUNTER and self._may_be_kept(term)
+        lines = [self.place if happening is Happening.COUNTER else term.place]
+        standing = Standing.UNKNOWN if is_kept else Standing.BROKEN
+        return EditOutcome(standing, happening, self.place, lines, extent=extent)
+
+    def _client_retries(self) -> bool:
+        """Return whether the client resends the request itself, so that the key is computed only once."""
+        modules = {definition.module for definition in self.trace.followed}
+        is_in_chain = any(has_word("retry", term.name) for term in self._write.term.chain())
+        return is_in_chain or any(has_part("client retry", module.text) for module in modules)
+
+    def _may_be_kept(self, generated: Term) -> bool:
+        """Return whether a generated value may outlive the attempt, as in `order.key or uuid4()`."""
+        if SETUP in generated.scopes or any(generated in value.walk() for value in self.trace.memoised):
+            return True
+        lookups = (term for term in self.terms if is_stored(term) and term.receiver is not NOTHING)
+        if any(generated in argument.walk() for lookup in lookups for argument in lookup.arguments):
+            return True
+        is_fallback = any(map(self._tests_presence, self._deciding_tests))
+
+        def certain_parts(term: Term) -> Sequence[Term]:
+            return () if term.kind == "choice" else term.parts
+
+        return is_fallback and not all(generated in key.walk(certain_parts) for key in self._keys)
+
+    def check(self) -> EditOutcome:
+        retries = set(filter(is_retry, self._write.term.scopes))
+        for fault in self._faults:
+            if fault.extent is Extent.ALL:
+                # Without a retry in sight, the client may be what retries. A gap may be a path that needs no key.
+                is_certain = not self._keys or (retries and fault.happening is not Happening.KEY_ON_SOME_PATHS)
+                return fault if is_certain else self._outcome(Standing.UNKNOWN, fault.happening)
+        generated = {term for key in self._keys for term, _ in changing_terms(key, self.trace)}
+        calls = (term for term in self.terms if term.kind == "call" and term not in generated)
+        is_unresolved = any(not is_computing(call) for call in calls)
+        is_constant = all(key.kind in LITERALS for key in self._keys)
+        is_known = self.is_sent and not is_unresolved and not is_constant
+        return self._outcome(Standing.HOLDS if is_known else Standing.UNKNOWN)
+
+
+def is_free_data(passed: PassedValue) -> bool:
+    return any(is_named("free data", label) for label in (*passed.labels, passed.holder.name))
+
+
+def is_empty(value: Term) -> bool:
+    return value.kind == "constant" or (value.kind == "text" and not value.name)

@@ -1,0 +1,1 @@
+"""Parses source files into one tree for all languages, and finds their definitions."""

@@ -1,0 +1,197 @@
+"""Parses a file, and lists its definitions and imports. A definition is only converted once it is needed."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from functools import cache, cached_property, lru_cache
+
+from tree_sitter import Node
+
+from archlint.knowledge.grammars import Grammar, roles_of
+from archlint.records import NamedTuple
+from archlint.source_code.syntax.lowering import Lowering, field_of, last_name, text_of
+from archlint.source_code.syntax.nodes import SyntaxNode, UnverifiableError
+from archlint.source_code.syntax.parsing import parse
+from archlint.source_code.vocabulary import is_named, plain
+
+_REQUIRE = re.compile(r"""([^=]*)=\s*require\(["']([^"']+)["']\)$""")
+_IMPORTED_NAME = re.compile(r"([\w.\\$*]+)(?:\s*(?:\bas\b|:)\s*([\w$]+))?")
+_IMPORT_KEYWORDS = re.compile(r"\b(?:import|from|static|type|function|const)\s|(?:#|//).*")
+_DEFINE = re.compile(r"""define\(\s*["'](\w+)["']""")
+_MIXIN = re.compile(r"(?:include|extend|prepend|use)\s+([A-Z].*)")
+_REMEMBERED_FILES = 64
+
+
+class ImportedName(NamedTuple):
+    """The `name` that is imported from the module or package at `path`, which has slashes and no suffix."""
+
+    path: str
+    name: str
+
+
+class CodeDefinition:
+    """A function, a variable or another statement, at the top of a file or in the class `owner`."""
+
+    def __init__(self, module: ParsedModule, raw: Node, owner: str, name: str, *, is_function: bool = False) -> None:
+        self.module = module
+        self.owner = owner
+        self.name = name
+        self.is_function = is_function
+        self._raw = raw
+
+    @property
+    def full_name(self) -> str:
+        return f"{self.owner}.{self.name}" if self.owner and self.name else self.name
+
+    @property
+    def is_constructor(self) -> bool:
+        if not self.is_function or not self.owner:
+            return False
+        return self.name == self.owner or is_named("constructor", self.name)
+
+    @property
+    def is_setup(self) -> bool:
+        """Return whether it can affect code that doesn't name it, as a constructor or a statement does."""
+        return not self.name or self.is_constructor or self.name.startswith("New")
+
+    @cached_property
+    def lines(self) -> range:
+        """Return its lines, including its decorators."""
+        decorators = self.module.lowering.decorators(self._raw) if self.is_function else []
+        return range(min(raw.start_point[0] for raw in (self._raw, *decorators)), self.last_line + 1)
+
+    @property
+    def last_line(self) -> int:
+        return self._raw.end_point[0]
+
+    @cached_property
+    def text(self) -> str:
+        return text_of(self._raw)
+
+    @cached_property
+    def source(self) -> str:
+        """Return its text with its decorators."""
+        above = self._raw.prev_named_sibling
+        if above is None or not self.is_function or self.module.lowering.role(above) not in ("decorator", "skip"):
+            return self.text
+        return "\n".join((*map(text_of, self.module.lowering.decorators(self._raw)), self.text))
+
+    @cached_property
+    def words(self) -> frozenset[str]:
+        return frozenset(re.findall(r"\w+", self.source))
+
+    def mentions(self, name: str) -> bool:
+        word = name.rstrip("?!")
+        return word in self.source and word in self.words
+
+    @cached_property
+    def node(self) -> SyntaxNode:
+        """Return its tree. Raises UnverifiableError for a syntax error."""
+        if self._raw.has_error:
+            raise UnverifiableError
+        node = self.module.lowering.lower(self._raw)
+        return node.children[1] if self.is_function and node.kind != "function" else node
+
+
+class ParsedModule:
+    """One version of a file. `bases` has the classes that each of its classes extends or includes."""
+
+    def __init__(self, path: str, text: str, grammar: Grammar) -> None:
+        self.path = path
+        self.text = text
+        self.grammar = grammar
+        self.lowering = Lowering(roles_of(grammar))
+        self.imports: dict[str, ImportedName] = {}
+        self.bases: dict[str, list[str]] = {}
+        self._roles = roles_of(grammar)
+        root = parse(path, f"{text}\n".encode(errors="replace"), grammar)
+        self.has_error = root.has_error
+        self.definitions = list(self._definitions_in(root, ""))
+        self.mentioning = cache(self._find_mentions)
+        self.by_name: dict[str, list[CodeDefinition]] = {}
+        for definition in self.definitions:
+            self.by_name.setdefault(definition.name, []).append(definition)
+
+    def _find_mentions(self, name: str) -> list[CodeDefinition]:
+        return [definition for definition in self.definitions if definition.mentions(name)]
+
+    def definitions_at(self, lines: range) -> Iterator[CodeDefinition]:
+        for definition in self.definitions:
+            if definition.last_line >= lines.start:
+                if definition.lines.start >= lines.stop:
+                    return
+                yield definition
+
+    def constructors_of(self, owner: str) -> Iterator[CodeDefinition]:
+        """Yield a class's constructors, and factories such as Go's `NewClient`."""
+        for definition in self.definitions:
+            is_factory = definition.is_function and plain(definition.name) in ("new", f"new{plain(owner)}")
+            if (is_factory and not definition.owner) or (definition.owner == owner and definition.is_constructor):
+                yield definition
+
+    def _definitions_in(self, parent: Node | None, owner: str) -> Iterator[CodeDefinition]:
+        for raw in self.lowering.parts(parent):
+            role = self._roles.get(raw.type)
+            if role == "import":
+                self._add_import(raw)
+            elif role in ("group", "block"):
+                yield from self._definitions_in(raw, owner)
+            elif role == "class":
+                yield from self._members_of(raw, owner)
+            elif role == "function":
+                if field_of(raw, "body"):
+                    receiver_type = last_name(field_of(raw, "receiver"))
+                    name = last_name(field_of(raw, "name"))
+                    yield CodeDefinition(self, raw, receiver_type or owner, name, is_function=True)
+            elif role in ("assign", "declare"):
+                yield from self._variable(raw, owner)
+            elif owner and (mixin := _MIXIN.match(text_of(raw))):
+                self.bases[owner] += re.findall(r"\w+", mixin[1])
+            elif (
+                role not in ("decorator", "string") and raw.named_child_count and raw != field_of(parent or raw, "type")
+            ):
+                constant = _DEFINE.match(text_of(raw))
+                yield CodeDefinition(self, raw, owner, constant[1] if constant else "")
+
+    def _members_of(self, raw: Node, outer: str) -> Iterator[CodeDefinition]:
+        name = last_name(field_of(raw, "name")) or outer
+        heritage = (part for part in raw.named_children if re.search("super|base|heritage|^argument", part.type))
+        self.bases.setdefault(name, []).extend(re.findall(r"\b[A-Z]\w*", " ".join(map(text_of, heritage))))
+        return self._definitions_in(field_of(raw, "body"), name)
+
+    def _variable(self, raw: Node, owner: str) -> Iterator[CodeDefinition]:
+        text = text_of(raw)
+        if required := _REQUIRE.match(text):
+            self._add_names(required[2], required[1])
+        elif "=" in text:
+            parts = self.lowering.parts(raw)
+            target = text_of(field_of(raw, "left", "name", "property") or parts[0])
+            name = re.fullmatch(r"(?:[$#]|(?:module\.)?exports\.)?(\w+)", target)
+            is_function = self.lowering.role(parts[-1]) in ("function", "computed")
+            yield CodeDefinition(self, raw, owner, name[1] if name else "", is_function=is_function)
+
+    def _add_import(self, raw: Node) -> None:
+        if package := field_of(raw, "path"):  # Go imports a whole folder
+            folder, _, name = text_of(package).strip('"').rpartition("/")
+            self.imports[text_of(field_of(raw, "name")) or name] = ImportedName(folder, name)
+            return
+        source = text_of(field_of(raw, "source", "module_name"))
+        names = _IMPORT_KEYWORDS.sub(" ", text_of(raw)).replace(source, " ", 1)
+        if source.startswith(("'", '"')):
+            self._add_names(source[1:-1], names)
+            return
+        dotted = source.lstrip(".")
+        levels = len(source) - len(dotted)
+        self._add_names(("./" + "../" * (levels - 1) if levels else "") + dotted.replace(".", "/"), names)
+
+    def _add_names(self, path: str, names: str) -> None:
+        for qualified, alias in _IMPORTED_NAME.findall(names):
+            *packages, name = re.split(r"[.\\]", qualified)
+            imported = alias if name in ("*", "default") else name
+            self.imports[alias or name] = ImportedName(path or "/".join(packages), imported)
+
+
+@lru_cache(_REMEMBERED_FILES)  # most files are the same in both revisions
+def parsed_module(path: str, text: str, grammar: Grammar) -> ParsedModule:
+    return ParsedModule(path, text, grammar)

@@ -1,0 +1,57 @@
+"""The syntax tree that all languages share."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from archlint.records import dataclass
+
+
+class UnverifiableError(Exception):
+    """The code has a syntax error, or takes too many steps to follow."""
+
+
+UNVERIFIABLE = (UnverifiableError, RecursionError)
+"""Readers follow terms recursively, so very deep nesting also ends them."""
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class SyntaxNode:
+    """A construct that starts on `line`, counted from 0. A missing child is `EMPTY`.
+
+    kind                          name         children
+    name, number, text, constant  its text
+    member                        the member   owner
+    index                                      owner, key
+    call, new                     the callee   receiver, arguments...
+    pair                                       key, value
+    operation                     operator     operands...
+    assign, declare               operator     target, value
+    function                      its name     parameters, body, modifiers
+    if                                         condition, then, otherwise
+    loop                                       condition, body
+    each                                       target, items, body
+    with                          keyword      resource, body
+    try                                        body, finally, catches...
+    catch                         error types  body
+    exit                          its role     value
+
+    `template`, `collection`, `spread`, `await`, `block`, `switch` and `opaque` only have children.
+    """
+
+    kind: str
+    name: str = ""
+    children: tuple[SyntaxNode, ...] = ()
+    line: int = 0
+
+    def walk(self) -> Iterator[SyntaxNode]:
+        pending = [self]
+        while pending:
+            node = pending.pop()
+            yield node
+            pending += reversed(node.children)
+
+
+EMPTY = SyntaxNode("empty")
+YIELD = "yield"
+"""The variable that holds the block of a Ruby method."""

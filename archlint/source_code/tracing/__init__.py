@@ -1,0 +1,1 @@
+"""Follows a definition symbolically, and records its calls and assignments."""

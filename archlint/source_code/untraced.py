@@ -1,0 +1,64 @@
+"""Turns an outcome into a doubt if edited code that the trace doesn't follow may provide or override the value."""
+
+from __future__ import annotations
+
+import re
+
+from archlint.records import replace
+from archlint.source_code.entries import counterpart
+from archlint.source_code.readers.outcomes import CodeReading, EditOutcome, Happening, Standing
+from archlint.source_code.syntax.differences import CodeDifference
+from archlint.source_code.syntax.modules import CodeDefinition
+from archlint.source_code.tracing.trace import CodeTrace
+from archlint.source_code.vocabulary import has_word, plain
+
+
+def with_untraced_edits(
+    outcome: EditOutcome, reading: CodeReading, head: CodeTrace, difference: CodeDifference
+) -> EditOutcome:
+    untraced = [edited for edited in difference.added if edited not in head.followed]
+    gaining = [edited for edited in untraced if _gains_signs(edited, reading, difference)]
+    related = [edited for edited in gaining if _is_related(edited, head)]
+    is_lost = outcome.standing is Standing.BROKEN and outcome.place is None
+    if is_lost and (related or any(map(_is_shared, gaining)) or _may_be_applied_indirectly(reading, head)):
+        return replace(outcome, standing=Standing.UNKNOWN, happening=Happening.UNRESOLVED)
+    # A method or setting that the value depends on, whose class isn't known.
+    unresolved = {term.name for term in reading.terms if term in reading.trace.unresolved}
+    members = (edited for edited in untraced if edited.owner and (edited.is_function or edited.name.isupper()))
+    overrides = [edited for edited in members if edited.name in unresolved]
+    if not reading.is_sent and reading.trace.entry.owner:
+        overrides += related
+    if outcome.standing is Standing.HOLDS and overrides:
+        lines = [(overrides[0].module.path, line) for line in overrides[0].lines]
+        return replace(outcome, standing=Standing.UNKNOWN, happening=Happening.OVERRIDDEN, lines=lines)
+    return outcome
+
+
+def _gains_signs(edited: CodeDefinition, reading: CodeReading, difference: CodeDifference) -> bool:
+    count = _count_signs(edited, reading)
+    old = counterpart(edited, difference.after, difference.before, ()) if count else None
+    return count > (_count_signs(old, reading) if old else 0)
+
+
+def _count_signs(definition: CodeDefinition, reading: CodeReading) -> int:
+    words = re.findall(r"[\w-]+", definition.source)
+    return sum(plain(sign) in plain(word) for word in words for sign in reading.signs)
+
+
+def _is_related(edited: CodeDefinition, trace: CodeTrace) -> bool:
+    """Return whether a definition is a top-level statement, or mentions a traced function or its class."""
+    names = (name for followed in trace.followed for name in (followed.name, followed.owner) if name)
+    return not edited.name or any(map(edited.mentions, names))
+
+
+def _is_shared(edited: CodeDefinition) -> bool:
+    """Return whether a definition may set up a client for other code."""
+    return not edited.is_function or edited.is_constructor or has_word("middleware", edited.full_name)
+
+
+def _may_be_applied_indirectly(reading: CodeReading, head: CodeTrace) -> bool:
+    """Return whether a value that no longer reaches its call is still there, along with new higher-order code."""
+    base = reading.trace
+    old_count = sum(_count_signs(definition, reading) for definition in base.followed)
+    is_still_there = sum(_count_signs(definition, reading) for definition in head.followed) >= old_count
+    return is_still_there and head.indirections > base.indirections
