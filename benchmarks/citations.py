@@ -1,4 +1,4 @@
-"""What 25 citations add to the hook's run time: `python -m benchmarks.citations [--check]`.
+"""What citations add to the hook's run time: `python -m benchmarks.citations [--check]`.
 
 Whole processes with their calls of git, in two repositories that differ only in the manifest's origins.
 """
@@ -41,15 +41,59 @@ def functions(name: str) -> str:
     return "".join(f"def {name}_{number}(order):\n{body.format(name, number)}" for number in range(FUNCTIONS_PER_FILE))
 
 
-def manifest(*, cites_code: bool) -> str:
+def manifest(*, cites_code: bool, calls: int = CITATIONS) -> str:
     fields = "access: write, timeout: 2s, retries: {attempts: 3, backoff: exponential}, idempotency: {key: order_id}"
     lines = ["archlint: 1", "system: {name: shop}", "services:", "  web:", "    replicas: 2", "    calls:"]
-    lines += (f"      - {{to: api{number}, {fields}}}" for number in range(CITATIONS))
+    lines += (f"      - {{to: api{number}, {fields}}}" for number in range(calls))
     if cites_code:
         lines.append("    origins:")
-        lines += (f"      calls[api{n}].idempotency: read shop/client{n}.py:{CITED_LINE}" for n in range(CITATIONS))
-    lines += ["externals:", *(f"  api{number}: {{duplicates: harmful}}" for number in range(CITATIONS))]
+        lines += (f"      calls[api{n}].idempotency: read shop/client{n}.py:{CITED_LINE}" for n in range(calls))
+    lines += ["externals:", *(f"  api{number}: {{duplicates: harmful}}" for number in range(calls))]
     return "\n".join(lines) + "\n"
+
+
+def payment(number: int) -> str:
+    """Return a function of 30 lines with branches, a retry, helpers and an idempotency key."""
+    steps = "".join(
+        f'    if order.has("extra{step}"):\n        body["extra{step}"] = part_{step}(order)\n' for step in range(8)
+    )
+    return (
+        f'def pay_{number}(order):\n    key = f"pay{number}-{{order.id}}"\n    body = {{"total": order.total}}\n{steps}'
+        "    for attempt in range(3):\n        try:\n"
+        '            reply = session.post(URL, json=body, headers={"Idempotency-Key": key}, timeout=2)\n'
+        "        except OSError:\n            sleep(attempt)\n            continue\n"
+        "        ledger.save(order, reply.json())\n        return reply\n    raise PaymentError(order)\n\n\n"
+    )
+
+
+def write_large_repository(folder: Path, *, cites_code: bool) -> None:
+    """Write a repository with five citations in one file of 3,000 lines."""
+    code = functions("part") + "".join(map(payment, range(88)))
+    lines = [number for number, line in enumerate(code.split("\n"), 1) if "Idempotency-Key" in line]
+    origins = "".join(f"      calls[api{n}].idempotency: read billing.py:{lines[n]} (in pay_{n})\n" for n in range(5))
+    text = manifest(cites_code=False, calls=5)
+    folder.mkdir()
+    (folder / "billing.py").write_text(code, "utf-8")
+    if cites_code:
+        text = text.replace("externals:", f"    origins:\n{origins}externals:")
+    (folder / "archlint.yaml").write_text(text, "utf-8")
+    git(folder, "init")
+    git(folder, "add", "--all")
+    git(folder, "commit", "--message", "Start")
+
+
+def large_file_row(cited: Path, plain: Path) -> tuple[str, float, float, float]:
+    """Time a whole gate run in which a helper of all five cited functions changes, along with the manifest."""
+    for folder in (cited, plain):
+        apply(("billing.py", "total * 7", "total * 8"), folder)
+        file = folder / "archlint.yaml"
+        file.write_text(file.read_text("utf-8").replace("replicas: 2", "replicas: 3"), "utf-8")
+    return "five citations in an edited 3,000-line file, in a whole run", *least_times(cited, plain), 1.5
+
+
+def least_times(cited: Path, plain: Path) -> tuple[float, float]:
+    pairs = [(check(cited, *GATE).processor, check(plain, *GATE).processor) for _ in range(ROUNDS)]
+    return min(pair[0] for pair in pairs), min(pair[1] for pair in pairs)
 
 
 def git(folder: Path, *arguments: str) -> None:
@@ -87,8 +131,7 @@ def rows(cited: Path, plain: Path) -> Iterator[tuple[str, float, float, float]]:
     for title, (edit, plain_edit, aim) in CASES.items():
         apply(edit, cited)
         apply(plain_edit, plain)
-        pairs = [(check(cited, *GATE).processor, check(plain, *GATE).processor) for _ in range(ROUNDS)]
-        yield title, min(pair[0] for pair in pairs), min(pair[1] for pair in pairs), aim
+        yield title, *least_times(cited, plain), aim
 
 
 def main() -> None:
@@ -101,6 +144,9 @@ def main() -> None:
         write_repository(cited, cites_code=True)
         write_repository(plain, cites_code=False)
         results = list(rows(cited, plain))
+        write_large_repository(Path(name, "large"), cites_code=True)
+        write_large_repository(Path(name, "large-plain"), cites_code=False)
+        results.append(large_file_row(Path(name, "large"), Path(name, "large-plain")))
     print("| run | seconds | without citations | ratio | aim |\n|---|--:|--:|--:|---|")
     for title, seconds, baseline, aim in results:
         verdict = "met" if seconds / baseline <= aim else "**missed**"

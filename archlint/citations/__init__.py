@@ -6,6 +6,8 @@ Code is only read. Cited lines can hold secrets, so nothing here runs, caches or
 - `spans.py` decides which lines a citation covers, and computes their fingerprint.
 - `history.py` finds the commit that wrote a citation, and `locating.py` finds its code today.
 - `following.py` follows a span into another revision, and `related.py` adds the uses of a cited constant.
-- `safeguards.py` and `numbers.py` say whether an edit cuts a safeguard, or replaces a declared number.
+- `claims.py` says which cited values `source_code` can read, and `homes.py` and `finding.py` find each.
+  `verification.py` checks them in one revision, and `verified_edits.py` in a change. These four load a parser.
+- `safeguards.py` and `numbers.py` are the text fallback for other values. `migrations.py` finds dropped constraints.
 - `change.py` has all that one change does to cited code, `new_work.py` what it adds, and `audit.py` what is stale.
 """

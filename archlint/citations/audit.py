@@ -1,4 +1,4 @@
-"""Finds the citations whose code has changed since they were written."""
+"""Finds out how far each citation protects its value, and whether its code has changed since it was written."""
 
 from __future__ import annotations
 
@@ -6,11 +6,13 @@ import os
 from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from archlint.citations.following import FollowedSpan
 from archlint.citations.history import Commits, ManifestVersion
 from archlint.citations.locating import Locator, LostReason, OriginalCode, Timeline
-from archlint.citations.snapshots import path_from_root, snapshot_of
+from archlint.citations.missing import verification_of
+from archlint.citations.snapshots import folders_of, path_from_root, snapshot_of
 from archlint.files.boundary import GIT, root_of
 from archlint.files.checkout import Checkout
 from archlint.files.errors import UsageError
@@ -22,7 +24,11 @@ from archlint.manifest.defaults import merge_defaults
 from archlint.manifest.origins import values_named
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import value_at
-from archlint.records import dataclass
+from archlint.production.cited_code import Protection
+from archlint.records import dataclass, replace
+
+if TYPE_CHECKING:
+    from archlint.citations.verification import Verification
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,9 +38,26 @@ class AuditedCitation:
     value: CitedValue
     result: FollowedSpan | LostReason
     is_updated: bool = False
+    verification: Verification | None = None
+
+    @property
+    def protection(self) -> Protection:
+        if self.verification and self.verification.fault:
+            return "contradicted"
+        if self.verification and self.verification.span:
+            return "verified" if self.verification.holds else "watched"
+        if self.verification and self.verification.is_ambiguous:
+            return "watched"
+        if isinstance(self.result, LostReason):
+            return "watched" if self.result in (LostReason.NO_HISTORY, LostReason.NOT_IN_HISTORY) else "lost"
+        return "watched" if self.result.new else "lost"
 
     @property
     def is_current(self) -> bool:
+        if self.verification and (self.verification.fault or self.verification.is_current):
+            return not self.verification.fault
+        if self.verification and (self.verification.is_ambiguous or self.verification.has_changed):
+            return self.is_updated
         return isinstance(self.result, FollowedSpan) and (self.result.is_same or self.is_updated)
 
 
@@ -55,27 +78,35 @@ class Audit:
     def _timeline_in(self, root: str) -> Timeline:
         """Return the files below `root` with their git history, or without one if git can't provide it."""
         files = snapshot_of(self._tree, root)
+        folders = folders_of(self._tree, root)
         if not os.path.exists(os.path.join(root, GIT)):
-            return Timeline(files, commits=None, tips=(), changed_since=lambda _: ())
+            return Timeline(files, folders, commits=None, tips=(), changed_since=lambda _: ())
         try:
             checkout = Checkout(repository_around(Path(root)))
             tips = [checkout.head, *checkout.merge_heads] if checkout.head else []
         except UsageError as error:  # git is missing, or doesn't trust the folder. The citations are reported so.
             debug("the history of %s can't be read: %s", root, error)
-            return Timeline(files, commits=None, tips=(), changed_since=lambda _: (), is_committed=True)
+            return Timeline(files, folders, commits=None, tips=(), changed_since=lambda _: (), is_committed=True)
 
         def changed_since(commit: str) -> list[str]:
             return checkout.changed_since(commit) if commit else sorted(checkout.status)
 
-        return Timeline(files, Commits(checkout.repository), tips, changed_since)
+        return Timeline(files, folders, Commits(checkout.repository), tips, changed_since)
 
 
 def audited_citations(locator: Locator) -> Iterator[AuditedCitation]:
     """Yield where each citation's code is now, and whether its manifest value was updated along with it."""
     for value in locator.values:
         result = locator.locate(value)
+        written = locator.written(value)
+        if isinstance(written, OriginalCode) and written.is_outdated and isinstance(result, FollowedSpan):
+            result = replace(result, is_same=False)
         has_changed = isinstance(result, FollowedSpan) and not result.is_same and result.new is not None
-        yield AuditedCitation(value, result, has_changed and _changed_with_value(locator, value))
+        is_updated = has_changed and _changed_with_value(locator, value)
+        verification = verification_of(value, locator)
+        if verification and verification.is_lost:  # whatever code is on its line now
+            result = LostReason.NO_MATCH
+        yield AuditedCitation(value, result, is_updated, verification)
 
 
 def _changed_with_value(locator: Locator, value: CitedValue) -> bool:

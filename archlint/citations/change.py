@@ -6,48 +6,36 @@ import os
 import posixpath
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property, lru_cache
+from itertools import product
 
-from archlint.citations.following import FollowedSpan, Follower
+from archlint.citations.claims import claims_of
+from archlint.citations.following import Follower
 from archlint.citations.history import Commits
 from archlint.citations.locating import Locator, LostReason, Timeline
+from archlint.citations.migrations import added_drops, dropped_constraints
+from archlint.citations.missing import is_missing
 from archlint.citations.new_work import WorkInCode, added_work
-from archlint.citations.related import definitions_of, may_share_constant, names_near_edits, uses_of
+from archlint.citations.related import (
+    definitions_of,
+    inputs_of,
+    may_refer_to,
+    may_share_constant,
+    names_near_edits,
+    uses_of,
+)
 from archlint.citations.signs import signs_of
-from archlint.citations.snapshots import path_from_root, snapshot_of
+from archlint.citations.snapshots import folders_of, path_from_root, snapshot_of
 from archlint.citations.source_files import CodeFile, Unreadable
 from archlint.citations.spans import CodeSpan
+from archlint.citations.touched import EditedCitation, Touched, UnlocatedCitation
 from archlint.files.boundary import root_of
 from archlint.files.discovery import Source, may_cite_code
 from archlint.files.gitignore import Rules, TrackedExclusion
 from archlint.files.revision import Difference, Revision
-from archlint.knowledge.languages import language_of
+from archlint.knowledge.languages import is_source_code, language_of
 from archlint.manifest.citations import CitedValue
 from archlint.manifest.text.reader import Document, read
-from archlint.records import dataclass
-
-
-@dataclass(frozen=True, slots=True)
-class EditedCitation:
-    """Cited code that the change edits. `cited` is that code as it was when the citation was written.
-
-    With `is_related`, the code isn't the cited line, but shares a constant with it. If the constant keeps other uses
-    in that file, the edited one may be for another call.
-    """
-
-    value: CitedValue
-    cited: CodeSpan
-    followed: FollowedSpan
-    is_related: bool = False
-    is_one_of_several_uses: bool = False
-
-
-@dataclass(frozen=True, slots=True)
-class UnlocatedCitation:
-    """A citation whose `file` changes, while it isn't known which code it means."""
-
-    value: CitedValue
-    file: CodeFile
-    why: LostReason
+from archlint.manifest.text.tree import value_at
 
 
 class CodeChange:
@@ -59,13 +47,17 @@ class CodeChange:
         self.changed = [path_from_root(path, self.root) for path in difference.changed]
         self.before = snapshot_of(difference.tree, self.root)
         self.after = snapshot_of(difference.now, self.root)
+        self._folders_before = folders_of(difference.tree, self.root)
+        self._folders_after = folders_of(difference.now, self.root)
         self._revision = revision
         self._commits = Commits(revision.repository) if revision else None
 
     def base_citations(self, manifest: Document) -> Locator:
         """Return the citations in a manifest of the base revision."""
         tips = [self._revision.commit] if self._revision else []
-        timeline = Timeline(self.before, self._commits, tips, lambda _: self.changed, is_committed=bool(tips))
+        timeline = Timeline(
+            self.before, self._folders_before, self._commits, tips, lambda _: self.changed, is_committed=bool(tips)
+        )
         return Locator(manifest, self.path_of(manifest.name), timeline)
 
     def head_citations(self, manifest: Document) -> Locator:
@@ -75,34 +67,90 @@ class CodeChange:
             head = self._revision.head
             # Uncommitted files descend from HEAD, and from the other parents of a merge in progress.
             tips = [head.commit] if head.commit else [head.checkout.head, *head.checkout.merge_heads]
-        timeline = Timeline(self.after, self._commits, tips, lambda _: self.changed)
+        timeline = Timeline(self.after, self._folders_after, self._commits, tips, lambda _: self.changed)
         return Locator(manifest, self.path_of(manifest.name), timeline)
 
     def path_of(self, name: str) -> str:
         return path_from_root(os.path.realpath(name), self.root)
 
-    def touched(self, base: Locator) -> Iterator[EditedCitation | UnlocatedCitation]:
-        """Yield each citation whose code the change edits or removes.
+    def touched(self, base: Locator) -> Iterator[Touched]:
+        """Yield each citation whose code the change edits or removes, including verified ones that still hold.
 
         If it is unknown which lines a citation means, any change to its file's code yields an `UnlocatedCitation`.
         """
         follower = Follower(self.before, self.after, lambda: (path for path in self.changed if path in base.served))
-        # Code only moves between files of one known language, and not into tests.
-        languages = {file.language for file in self._edited if file.path in base.served and file.language.suffixes}
         for value in base.values:
-            file = base.file_of(value)
-            may_be_edited = file in self._edited or file.language in languages
-            if not may_be_edited or not self._may_touch(file, value, base):
-                continue
-            original = base.written(value)
-            if isinstance(original, LostReason):
-                if original is not LostReason.NO_CODE and self._changes_code_of(file):
-                    yield UnlocatedCitation(value, file, why=original)
-            elif file.path in self._unreadable_in_base:
-                if self._changes_code_of(file):
-                    yield UnlocatedCitation(value, file, why=LostReason.NOT_IN_HISTORY)
-            elif span_in_base := base.follow(original).new:
-                yield from self._edits_of(base, value, original.span, span_in_base, follower)
+            yield from dropped_constraints(value, base, self._drops)
+            text_edits = self._text_edits(value, base, follower)
+            if related := self._related_sources(value, base):
+                yield from self._verified_edits(value, base, related, follower, text_edits)
+            else:
+                yield from text_edits
+
+    @cached_property
+    def _drops(self) -> list[CodeSpan]:
+        return [span for path in self.changed for span in added_drops(path, self.before, self.after)]
+
+    def _verified_edits(
+        self, value: CitedValue, base: Locator, paths: frozenset[str], follower: Follower, by_text: Iterable[Touched]
+    ) -> Iterable[Touched]:
+        from archlint.citations.homes import codebase_of, difference_of, plain_home
+
+        before = codebase_of(self.before, self._folders_before)
+        difference = difference_of(before, codebase_of(self.after, self._folders_after), paths)
+        home = plain_home(value, base, before)
+        if home and difference.spares(home.definition):
+            return ()
+        from archlint.citations.verified_edits import CitationChange
+
+        return CitationChange(value, base, self.after, difference, follower).edits(home, by_text)
+
+    def _related_sources(self, value: CitedValue, base: Locator) -> frozenset[str]:
+        """Return the changed files that a verifiable value may depend on. Without any, nothing needs to be parsed."""
+        file = base.file_of(value)
+        paths = [path for path in self.changed if language_of(path) == file.language]
+        paths = [path for path in paths if path == file.path or path in base.served]
+        if not paths or file.path in self._unreadable_in_base or not claims_of(value, base.data):
+            return frozenset()
+        name = value.citation.definition.rpartition(".")[2]
+        may_have_moved = file.problem or name not in file.text or self._has_lost_lines(file)
+        if may_have_moved or (file.path not in paths and self._may_touch(file, value, base)):
+            return frozenset(paths)
+        own = {file, self.after(file.path)} if file.path in paths else {file}
+        others = (side(path) for path in paths for side in (self.before, self.after))
+        pairs = product(own, others)
+        return frozenset(other.path for mine, other in pairs if may_refer_to(mine, other) or may_refer_to(other, mine))
+
+    def _has_lost_lines(self, file: CodeFile) -> bool:
+        """Return whether the change edits or deletes lines of a file, which may then be in any other."""
+        return file in self._edited and not file.distinct_lines <= self.after(file.path).distinct_lines
+
+    def _text_edits(self, value: CitedValue, base: Locator, follower: Follower) -> Iterator[Touched]:
+        """Yield what comparing the text shows, which is the fallback for values that aren't verified."""
+        file = base.file_of(value)
+        # Code only moves between files of one known language, and not into tests.
+        similar = (other for other in self._edited if other.language == file.language and other.language.suffixes)
+        may_be_edited = file in self._edited or any(other.path in base.served for other in similar)
+        if not may_be_edited or not self._may_touch(file, value, base):
+            return
+        original = base.written(value)
+        if isinstance(original, LostReason):
+            if original is not LostReason.NO_CODE and self._changes_code_of(file):
+                yield UnlocatedCitation(value, file, why=original)
+        elif file.path in self._unreadable_in_base:
+            if self._changes_code_of(file):
+                yield UnlocatedCitation(value, file, why=LostReason.NOT_IN_HISTORY)
+        elif span_in_base := base.follow(original).new:
+            edits = list(self._edits_of(base, value, original.span, span_in_base, follower))
+            yield from edits
+            if original.is_outdated and not edits and self._changes_code_of(file):  # its lines may be outdated too
+                yield UnlocatedCitation(value, file, why=LostReason.NO_MATCH)
+
+    def missing(self, locator: Locator) -> list[CitedValue]:
+        """Return the citations whose code is missing, if the change edits source code."""
+        if not any(map(is_source_code, self.changed)):
+            return []
+        return [value for value in locator.values if is_missing(value, locator)]
 
     def written_spans(self, head: Locator, value: CitedValue) -> Iterator[CodeSpan]:
         """Yield the code behind a citation in the head that the change adds or edits. Moving it doesn't count."""
@@ -139,9 +187,12 @@ class CodeChange:
         for result in results:
             if not result.is_same:
                 is_one_of_several = result.old.file in still_using
-                yield EditedCitation(
-                    value, result.old, result, is_related=True, is_one_of_several_uses=is_one_of_several
-                )
+                yield EditedCitation(value, result.old, result, is_related=True, is_indirect=is_one_of_several)
+        if span.file in self._edited and any(value_at(base.data, path) != "none" for path in value.paths):
+            signs = [sign for path in value.paths for sign in signs_of(path)]
+            for result in map(follower.follow, inputs_of(span, signs)):
+                if not result.is_same:
+                    yield EditedCitation(value, result.old, result, is_related=True, is_indirect=True)
 
     def _may_touch(self, file: CodeFile, value: CitedValue, base: Locator) -> bool:
         """Return whether the change may edit the code of a citation, whose file is now `file`.
@@ -202,14 +253,20 @@ class CodeChange:
         ]
 
 
+@lru_cache(maxsize=1)  # the comparison reuses what the shortcut has parsed
+def code_change_of(difference: Difference) -> CodeChange:
+    return CodeChange(difference)
+
+
 @lru_cache(maxsize=1)  # the shortcut of the hook, the report cache and the comparison all ask
 def edits_or_adds_work(difference: Difference, manifests: tuple[Source, ...], exclude: tuple[Rules, ...]) -> bool:
     """Return whether a change edits cited code or adds work. Code moves, so the cited paths alone don't tell."""
-    change = CodeChange(difference)
+    change = code_change_of(difference)
     names = [manifest.name for manifest in manifests]
     for manifest in filter(may_cite_code, manifests):
         citations = change.base_citations(read(manifest.content, manifest.name))
-        if any(change.touched(citations)) or change.new_work(citations, names, exclude):
+        is_edited = any(not touched.still_holds for touched in change.touched(citations))
+        if is_edited or change.missing(citations) or change.new_work(citations, names, exclude):
             return True
     return False
 

@@ -58,6 +58,8 @@ class Follower:
             return _unchanged_at(span, file, span.lines)
         if file.problem not in (None, Unreadable.MISSING):
             return FollowedSpan(span, file)
+        if by_key := _by_key_path(span, file):
+            return by_key
         # This finds most spans without computing a diff.
         if lines := _only_copy(span, file):
             return _unchanged_at(span, file, lines)
@@ -137,6 +139,35 @@ class Follower:
 
 def _unchanged_at(span: CodeSpan, file: CodeFile, lines: range) -> FollowedSpan:
     return FollowedSpan(span, file, CodeSpan(file, lines, span.signature), is_same=True)
+
+
+def _by_key_path(span: CodeSpan, file: CodeFile) -> FollowedSpan | None:
+    """Return the setting with the same key path, if both versions have only one. The lines of settings repeat."""
+    if file.language.name not in ("yaml", "json", "ini") or len(span.code_lines) > 1:
+        return None
+    path = _key_path(span.file, span.lines.start)
+    old_lines = _lines_at(path, span.file)
+    new_lines = _lines_at(path, file)
+    if len(old_lines) != 1 or len(new_lines) != 1:
+        return None
+    lines = range(new_lines[0], new_lines[0] + 1)
+    new = extent_of(file, lines)
+    if new is None or span.signature in (new.signature, file.signatures[lines.start]):
+        return _unchanged_at(span, file, lines)
+    return FollowedSpan(span, file, new, Alignment(span.file, file, span.lines, new.lines))
+
+
+def _lines_at(path: list[str], file: CodeFile) -> list[int]:
+    starts = f"{path[0]}:", f"{path[0]}="
+    lines = (line for line, signature in enumerate(file.signatures) if signature.startswith(starts))
+    return [line for line in lines if _key_path(file, line) == path]
+
+
+def _key_path(file: CodeFile, line: int) -> list[str]:
+    """Return a setting's key, the lines of its parents, and its `[section]`."""
+    above = reversed(file.signatures[:line]) if file.language.name == "ini" else ()
+    section = next((signature for signature in above if signature.startswith("[")), "")
+    return [re.split("[:=]", file.signatures[line])[0], *_parents(file, line), section]
 
 
 def _only_copy(span: CodeSpan, file: CodeFile) -> range | None:

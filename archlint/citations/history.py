@@ -67,6 +67,7 @@ class Commits:
 
     def __init__(self, repository: Repository) -> None:
         self.repository = repository
+        self.snapshot = cache(self._snapshot_at)
         self._files: dict[tuple[str, str], CodeFile] = {}
 
     def load(self, names: Iterable[tuple[str, str]]) -> None:
@@ -88,7 +89,7 @@ class Commits:
             self.load([(commit, path)])
         return self._files[commit, path]
 
-    def snapshot(self, commit: str) -> Snapshot:
+    def _snapshot_at(self, commit: str) -> Snapshot:
         return partial(self.file, commit)
 
 

@@ -11,7 +11,7 @@ from archlint.citations.history import Anchor, Commits, ManifestHistory, mention
 from archlint.citations.numbers import DeclaredNumber, declared_numbers, has_schedule, shows
 from archlint.citations.served import ServedCode
 from archlint.citations.signs import has_sign, signs_of
-from archlint.citations.snapshots import Snapshot, cited_file_in, possible_paths
+from archlint.citations.snapshots import FolderLister, Snapshot, cited_file_in, possible_paths
 from archlint.citations.source_files import CodeFile, Unreadable
 from archlint.citations.spans import CodeSpan, cited_span, moved_span
 from archlint.files.errors import UsageError
@@ -21,7 +21,7 @@ from archlint.manifest.citations import CitedValue, cited_values
 from archlint.manifest.defaults import merge_defaults
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.tree import value_at
-from archlint.records import dataclass
+from archlint.records import dataclass, replace
 
 _MOST_COMMITS_BEHIND = 50
 """How far a branch may have been behind when it was squashed or rebased."""
@@ -49,6 +49,8 @@ class OriginalCode:
 
     span: CodeSpan
     commit: str = ""
+    is_outdated: bool = False
+    """No code has the citation's fingerprint, so this is the code at its lines."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,6 +62,7 @@ class Timeline:
     """
 
     files: Snapshot
+    folders: FolderLister
     commits: Commits | None
     tips: Sequence[str]
     changed_since: Callable[[str], Iterable[str]]
@@ -75,7 +78,7 @@ class Locator:
         self.values = cited_values(document)
         self.served = ServedCode(possible for value in self.values for possible in self.paths_of(value))
         self.written = cache(self._find_written)
-        self._timeline = timeline
+        self.timeline = timeline
         self._follower = cache(self._follower_from)
         self.cited_file = cache(self._find_cited_file)
         self._version_cited = cache(self._find_version_cited)
@@ -89,7 +92,7 @@ class Locator:
 
     def file_of(self, value: CitedValue) -> CodeFile:
         """Return the file that has the cited name in this revision."""
-        return cited_file_in(self._timeline.files, value.citation.file, self.path)
+        return cited_file_in(self.timeline.files, value.citation.file, self.path)
 
     def numbers_of(self, value: CitedValue) -> list[DeclaredNumber]:
         return [number for path in value.paths for number in declared_numbers(path, value_at(self.data, path))]
@@ -114,12 +117,17 @@ class Locator:
         written = self.written(value)
         return written if isinstance(written, LostReason) else self.follow(written)
 
+    def is_exact(self, value: CitedValue) -> bool:
+        """Return whether it is known which code the citation meant, and that code fits its fingerprint, if any."""
+        written = self.written(value)
+        return isinstance(written, OriginalCode) and not written.is_outdated
+
     def follow(self, written: OriginalCode) -> FollowedSpan:
         return self._follower(written.commit).follow(written.span)
 
     def follow_to(self, written: OriginalCode, commit: str) -> FollowedSpan:
         """Return what had become of the code in a later commit."""
-        commits = self._timeline.commits
+        commits = self.timeline.commits
         assert commits is not None
 
         def destinations() -> Iterator[str]:
@@ -131,21 +139,21 @@ class Locator:
 
     def _follower_from(self, commit: str) -> Follower:
         """Return a tracker of code from a commit to today's files. Without a commit, it starts at today's files."""
-        timeline = self._timeline
+        timeline = self.timeline
         old = timeline.commits.snapshot(commit) if timeline.commits and commit else timeline.files
         return Follower(old, timeline.files, lambda: self._destinations(commit))
 
     def _destinations(self, commit: str) -> list[str]:
         """Return the files that cited code may have moved to since the commit."""
-        return [path for path in self._timeline.changed_since(commit) if path in self.served]
+        return [path for path in self.timeline.changed_since(commit) if path in self.served]
 
     @cached_property
     def anchors(self) -> dict[CitedValue, Anchor]:
         """Return the history of each citation that a commit has. An unreadable history ends where it starts."""
-        commits = self._timeline.commits
+        commits = self.timeline.commits
         if commits is None:
             return {}
-        histories = [ManifestHistory(commits.repository, tip, self.path) for tip in self._timeline.tips]
+        histories = [ManifestHistory(commits.repository, tip, self.path) for tip in self.timeline.tips]
         anchors = {}
         try:
             for value, mention in mentions_of(self.values, self.document.text).items():
@@ -162,14 +170,14 @@ class Locator:
     def _original_commit_and_paths(self, value: CitedValue, anchor: Anchor) -> list[tuple[str, str]]:
         """Return the commit that wrote a citation, with each path that its file may have there."""
         version = anchor.versions[-1]
-        files = map(self._timeline.files, dict.fromkeys(possible_paths(value.citation.file, version.path)))
+        files = map(self.timeline.files, dict.fromkeys(possible_paths(value.citation.file, version.path)))
         # The path of a link is that of its target.
         return [(version.commit, file.path) for file in files if file.problem is not Unreadable.OUTSIDE]
 
     def _find_cited_file(self, value: CitedValue) -> CodeFile | None:
         """Return the cited file as the commit that wrote the citation has it, or None."""
         anchor = self.anchors.get(value)
-        commits = self._timeline.commits
+        commits = self.timeline.commits
         if commits is None or anchor is None or not anchor.versions:
             return None
         files = (commits.file(*name) for name in self._original_commit_and_paths(value, anchor))
@@ -186,7 +194,8 @@ class Locator:
         if value.citation.fingerprint:
             if history and original_file and (span := cited_span(original_file, value.citation)):
                 return OriginalCode(span, history.versions[-1].commit)
-            return self._by_fingerprint(value)
+            written = self._by_fingerprint(value)
+            return (self._by_line_only(value) or written) if isinstance(written, LostReason) else written
 
         # Without a fingerprint, the line numbers only make sense in the file that they were written for.
         if history and history.is_complete and original_file and not original_file.problem:
@@ -195,6 +204,15 @@ class Locator:
             return OriginalCode(span, commit) if span else LostReason.NO_CODE
         return self._without_original_file(value, history)
 
+    def _by_line_only(self, value: CitedValue) -> OriginalCode | None:
+        """Return the code at the lines of a committed citation whose fingerprint is outdated, as after a squash."""
+        file = self.cited_file(value)
+        by_line = replace(value, citation=replace(value.citation, fingerprint=""))
+        span = cited_span(file, by_line.citation) if file else None
+        if span is None or not (self.has_history(value) or self.shows_value(by_line, span.file)):
+            return None
+        return OriginalCode(span, self.anchors[value].versions[-1].commit, is_outdated=True)
+
     def _without_original_file(self, value: CitedValue, history: Anchor | None) -> OriginalCode | LostReason:
         """Return today's code at the cited lines if the citation is uncommitted, or else why it can't be located."""
         file = self.file_of(value)
@@ -202,7 +220,7 @@ class Locator:
             return LostReason.UNREADABLE
         if history:
             return LostReason.NOT_IN_HISTORY if history.is_complete else LostReason.NO_HISTORY
-        if self._timeline.is_committed:
+        if self.timeline.is_committed:
             return LostReason.NOT_IN_HISTORY
         span = cited_span(file, value.citation)
         return OriginalCode(span) if span else LostReason.NO_CODE
@@ -212,7 +230,7 @@ class Locator:
         file = self.file_of(value)
         if span := cited_span(file, value.citation):
             return OriginalCode(span)
-        others = (self._timeline.files(path) for path in self._destinations("") if language_of(path) == file.language)
+        others = (self.timeline.files(path) for path in self._destinations("") if language_of(path) == file.language)
         for other in others:
             span = moved_span(other, value.citation)
             # If the cited file is still there, short code such as `timeout=5` is more likely a coincidence.
@@ -234,22 +252,22 @@ class Locator:
 
         A squash or a rebase may put them on top of commits that shifted their lines. They then fit an earlier version.
         """
-        commits = self._timeline.commits
+        commits = self.timeline.commits
         assert commits is not None
         values = self._without_fingerprint[file]
-        if all(self._shows_value(value, file) is not False for value in values):
+        if all(self.shows_value(value, file) is not False for value in values):
             return commit, file
         ancestors = commits.repository.first_parents(commit, _MOST_COMMITS_BEHIND)
         commits.load((ancestor, file.path) for ancestor in ancestors)
         # Try each distinct content of the file once, at its newest commit.
         versions = {commits.file(ancestor, file.path).content: ancestor for ancestor in reversed(ancestors)}
         for ancestor in sorted(versions.values(), key=ancestors.index):
-            fits = [self._shows_value(value, commits.file(ancestor, file.path)) for value in values]
+            fits = [self.shows_value(value, commits.file(ancestor, file.path)) for value in values]
             if any(fits) and False not in fits:
                 return ancestor, commits.file(ancestor, file.path)
         return commit, file
 
-    def _shows_value(self, value: CitedValue, file: CodeFile) -> bool | None:
+    def shows_value(self, value: CitedValue, file: CodeFile) -> bool | None:
         """Return whether the cited lines in this version of the file show the value's number or typical name.
 
         Return None if they don't, but the value gives no reason to expect either.

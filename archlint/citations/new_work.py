@@ -77,7 +77,7 @@ def added_work(changes: Sequence[tuple[CodeFile, CodeFile]]) -> list[WorkInCode]
 def _identity(work: WorkInCode) -> tuple[str, str]:
     """Return the work's own line, and the function or class that it marks. All jobs may have the same decorator."""
     file = work.file
-    definitions = (file.signatures[line] for line in work.lines if is_definition(file, line))
+    definitions = (file.signatures[line].partition("(")[0] for line in work.lines if is_definition(file, line))
     return file.signatures[work.line], next(definitions, "") if work.kind is WorkKind.JOB else ""
 
 

@@ -19,7 +19,7 @@ from archlint.records import NamedTuple, dataclass
 _NUMBER = re.compile(r"([0-9][0-9_]{0,18}(?:\.[0-9]{1,9})?)([A-Za-z%/]*)")
 _TIME_SCALES = (1, 1e-3, 60, 3600, 86_400)
 """The units that a bare number in code may have, in seconds."""
-_COUNTS_FIRST_ATTEMPT = ("attempts", "max_deliveries", "retries")
+COUNTS_FIRST_ATTEMPT = ("attempts", "max_deliveries", "retries")
 """3 retries in code are 4 of these."""
 _CRON = re.compile(r"\*[ ,/]+[*?]|\*/\d")
 _MASK = "#"
@@ -69,9 +69,9 @@ def shows(span: CodeSpan, declared: DeclaredNumber) -> bool:
     return any(_conversion(literal, declared) for literal in _literals(span, signs_of(declared.path)))
 
 
-def is_declared_as(replaced: Replacement, declared: DeclaredNumber) -> bool:
+def is_declared_as(value: object, declared: DeclaredNumber) -> bool:
     """Return whether the manifest already declares the new number."""
-    number = next(iter(declared_numbers(declared.path, replaced.value)), None)
+    number = next(iter(declared_numbers(declared.path, value)), None)
     if number is None:  # too large to be written without an exponent
         return False
     if number.unit in DURATIONS and declared.unit in DURATIONS:
@@ -114,7 +114,7 @@ def _conversion(literal: _Literal, declared: DeclaredNumber) -> tuple[float, int
     if declared.unit in DURATIONS:
         scales = [DURATIONS[literal.unit]] if literal.unit in DURATIONS else _TIME_SCALES
         conversions = [(scale / DURATIONS[declared.unit], 0) for scale in scales]
-    elif declared.path[-1] in _COUNTS_FIRST_ATTEMPT:
+    elif declared.path[-1] in COUNTS_FIRST_ATTEMPT:
         # 3 retries in code may be declared as 4 attempts.
         conversions.append((1, 1))
     for factor, offset in conversions:
@@ -131,7 +131,12 @@ def _value_for(after: _Literal, original: _Literal, declared: DeclaredNumber) ->
         are_times = {after.unit, original.unit, declared.unit} <= DURATIONS.keys()
         return after.text if are_times else None
     factor, offset = conversion
-    number = round(after.number * factor + offset, 9)
+    return in_declared_unit(after.number * factor + offset, declared)
+
+
+def in_declared_unit(amount: float, declared: DeclaredNumber) -> int | float | str:
+    """Return the manifest value for an amount of the declared number's unit."""
+    number = round(float(amount), 9)
     if not declared.unit:
         return int(number) if number.is_integer() else number
     if declared.unit in DURATIONS and not number.is_integer():

@@ -5,11 +5,12 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
+from functools import lru_cache
 
 from archlint.citations.numbers import DeclaredNumber, shows
-from archlint.citations.signs import has_sign
+from archlint.citations.signs import arguments_with, has_sign
 from archlint.citations.source_files import CodeFile
-from archlint.citations.spans import CodeSpan, extent_of, span_of
+from archlint.citations.spans import CodeSpan, definition_around, extent_of, span_of
 
 _ASSIGNMENT = re.compile(
     r"\s*(?P<keywords>(?:[\w<>\[\]]+\s+){0,5}?)[$@]?(?P<name>\w+)\s*(?::[^=\n]*)?=(?![=>~])\s*(?P<first>.?)"
@@ -18,6 +19,7 @@ _CONSTANT = re.compile(r"\b[A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+\b|\b[A-Z]{4,}\b")
 _CONSTANT_KEYWORDS = frozenset({"const", "final", "readonly"})
 _DECLARED_CONSTANT = r"(?:(?:\A|\n)(?:\w+ )?|static )(?:const|final|readonly) (?:[\w<>\[\]]+ )?(\w+) ?[:=]"
 _MAX_DEFINITION_LINES = 3
+_CLASS_KEYWORDS = ("class", "module", "trait", "record", r"\(this")
 _IMPORT = re.compile(r"\s*(?:import|from|use|using|export\s*\{)\b")
 
 
@@ -62,6 +64,42 @@ def definitions_of(span: CodeSpan, numbers: Sequence[DeclaredNumber], files: Ite
             for definition in _definitions(name, file):
                 if not definition.overlaps(span) and any(shows(definition, number) for number in numbers):
                     yield definition
+
+
+def inputs_of(span: CodeSpan, signs: Sequence[str]) -> Iterator[CodeSpan]:
+    """Yield the earlier assignments in the span's function that its value is computed from."""
+    file = span.file
+    start = definition_around(file, span.lines.start)
+    tokens = span.tokens
+    names = {tokens[index] for argument in arguments_with(signs, tokens) for index in argument} or set(tokens)
+    for line in reversed(range(span.lines.start if start is None else start + 1, span.lines.start)):
+        assignment = _ASSIGNMENT.match(file.lines[line])
+        source = extent_of(file, range(line, line + 1)) if assignment and assignment["name"] in names else None
+        if source and not source.overlaps(span) and not _is_keyword_argument(source):
+            names.update(source.tokens)
+            yield source
+
+
+def may_refer_to(file: CodeFile, other: CodeFile) -> bool:
+    """Return whether a source file mentions another one, its package or one of its classes."""
+    folder, _, name = other.path.rpartition("/")
+    stem = name.partition(".")[0]
+    is_package = other.language.name == "go"
+    if file.path == other.path or (is_package and file.path.rpartition("/")[0] == folder):
+        return True
+    module = folder.rpartition("/")[2] if is_package or stem in ("index", "__init__") else stem
+    text = _plain_text(file)
+    return any(word.lower().replace("_", "") in text for word in (module, *_classes_in(other)))
+
+
+@lru_cache(maxsize=256)
+def _plain_text(file: CodeFile) -> str:
+    return file.text.lower().replace("_", "")
+
+
+@lru_cache(maxsize=256)
+def _classes_in(file: CodeFile) -> list[str]:
+    return [name for keyword in _CLASS_KEYWORDS for name in re.findall(rf"{keyword} ([A-Z]\w+)", file.text)]
 
 
 def names_near_edits(old: CodeFile, new: CodeFile) -> set[str]:

@@ -1,9 +1,8 @@
-"""Decides whether an edit cuts the code of a safeguard, rather than rewriting it or removing what it protects."""
+"""The text fallback: decides whether an edit deletes or disables a safeguard's code, while its work stays."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from itertools import pairwise
 
 from archlint.citations.alignment import Alignment
 from archlint.citations.following import FollowedSpan, is_argument
@@ -40,11 +39,7 @@ def cut_of(followed: FollowedSpan, path: Path, value: object, *, is_on_call: boo
     ]
     if any(shows(followed.new, number) for number in numbers):
         return None
-    if path[-1] == "idempotency" and _becomes_random(followed.old, followed.new, signs):
-        return "random key"
-    if signs:
-        return _cut_of_arguments(followed.old, followed.new, signs, has_number=bool(numbers))
-    return "weakened" if _loses_its_effect(followed.old, followed.new) else None
+    return _cut_of_arguments(followed.old, followed.new, signs, has_number=bool(numbers)) if signs else None
 
 
 def _is_removed_with_its_work(
@@ -159,69 +154,5 @@ def _is_disabled(argument: Sequence[str]) -> bool:
     return value <= word_set("code without a value") and not is_call_without_arguments
 
 
-def _becomes_random(old: CodeSpan, new: CodeSpan, signs: Sequence[str]) -> bool:
-    """Return whether an idempotency key now uses something that differs on each attempt, such as the time."""
-
-    def changing_words(span: CodeSpan) -> set[str]:
-        tokens = (
-            [token for argument in _enabled_arguments(span.tokens, signs) for token in argument]
-            if signs
-            else span.tokens
-        )
-        # `uuid4()` makes a new value, and `order.uuid` or `uuid5(order.id)` doesn't.
-        receivers = {"SecureRandom", "Time", "Random"}.intersection(tokens)
-        called = (name for name, after in pairwise(tokens) if after == "(")
-        names = {word.lower() for word in (*receivers, *called)}
-        if "uuid.new(" in "".join(tokens).lower():  # Go's `uuid.New()`
-            names.add("uuid")
-        return names & word_set("code that changes each time")
-
-    return bool(changing_words(new) - changing_words(old))
-
-
-def _loses_its_effect(old: CodeSpan, new: CodeSpan) -> bool:
-    """Return whether an edit disables a safeguard that has no typical name to look for.
-
-    It does if the code loses its early exit, or loses words without an equivalent replacement.
-    """
-    exits = word_set("code that leaves")
-    negations = word_set("code that negates")
-    before = _words(old.tokens)
-    after = _words(new.tokens)
-    if before & exits and not after & exits:
-        # `if seen: return` may have become `if not seen: ...`, which guards the same work.
-        is_inverted = negations.intersection(old.tokens) != negations.intersection(new.tokens)
-        return not is_inverted
-    if before & exits and old.tokens[0] in word_set("code that tests"):
-        # What else a guard does before it leaves doesn't protect anything.
-        before = _words(_condition(old))
-        after = _words(_condition(new))
-
-    lost = before - after
-    # A bare constant such as `None` or `true` doesn't replace what was lost.
-    gained = after - before - word_set("code without a value") - {"true", "True"}
-    if not lost:
-        return False
-    if not gained:
-        return True
-    is_mostly_replaced = 2 * len(before & after) < len(before)
-    return is_mostly_replaced and _shape(old.tokens) != _shape(new.tokens) and not after & exits
-
-
-def _condition(guard: CodeSpan) -> list[str]:
-    """Return the tokens of a guard up to the end of its condition."""
-    tokens: list[str] = []
-    for line in guard.code_lines:
-        tokens += guard.file.tokens(line)
-        if tokens.count("(") <= tokens.count(")"):
-            break
-    return [token for token in tokens if token not in word_set("code that leaves")]
-
-
 def _words(tokens: Iterable[str]) -> set[str]:
     return {token for token in tokens if token[0].isalnum() or token[0] == "_"}
-
-
-def _shape(tokens: Iterable[str]) -> list[str]:
-    """Return the tokens with names and numbers blanked out, so that renamed code compares equal."""
-    return ["" if _words([token]) else token for token in tokens if token not in (",", "\n")]

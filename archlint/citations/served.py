@@ -46,6 +46,11 @@ class ServedCode:
         return path.endswith(_FRONT_END_SUFFIXES) or not folders.isdisjoint(word_set("folder of a front end"))
 
 
+def is_test(path: str) -> bool:
+    is_in_tests = not _folders(path).isdisjoint(word_set("folder/tests"))
+    return is_in_tests or _TEST_OR_GENERATED.search(path.rpartition("/")[2]) is not None
+
+
 def _folders(path: str) -> set[str]:
     return set(path.lower().replace("\\", "/").split("/")[:-1])
 

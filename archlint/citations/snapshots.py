@@ -10,10 +10,13 @@ from functools import cache
 from archlint.citations.source_files import MAX_BYTES, CodeFile, Unreadable
 from archlint.files.boundary import why_outside
 from archlint.files.errors import UsageError
+from archlint.files.log import debug
 from archlint.files.tree import Tree
 
 Snapshot = Callable[[str], CodeFile]
 """Returns the file at a path from the repository's root."""
+FolderLister = Callable[[str], list[str]]
+"""Returns the paths of the files and folders in a folder."""
 
 
 def snapshot_of(tree: Tree, root: str) -> Snapshot:
@@ -35,6 +38,20 @@ def snapshot_of(tree: Tree, root: str) -> Snapshot:
         return CodeFile(path, content)
 
     return file_at
+
+
+def folders_of(tree: Tree, root: str) -> FolderLister:
+    def paths_in(folder: str) -> list[str]:
+        location = os.path.join(root, folder)
+        if why_outside(location, root, tree) or not tree.is_folder(location):
+            return []
+        try:
+            return [posixpath.join(folder, name) for name in tree.entries(location)]
+        except OSError as error:  # the names from there stay unresolved, and are reported so
+            debug("%s can't be listed: %s", folder, error)
+            return []
+
+    return paths_in
 
 
 def path_from_root(real_path: str, root: str) -> str:

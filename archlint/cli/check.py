@@ -150,7 +150,7 @@ def _as_path_if_manifest(argument: str) -> str:
 @click.option(
     "--fix",
     is_flag=True,
-    help="Record pasted answers, fix typos, fingerprint cited code, and remove unused ignores and copied values.",
+    help="Record pasted answers, fix typos, complete citations, and remove unused ignores and copied values.",
 )
 @click.option("--diff", is_flag=True, help="Show what --fix would change, without editing any files.")
 @click.option("--show-unknown", is_flag=True, help="List all questions, and the missing fields that checks need.")

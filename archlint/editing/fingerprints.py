@@ -1,11 +1,11 @@
-"""Adds fingerprints to the citations of a manifest. It never confirms a change of the code."""
+"""Adds definition names and fingerprints to the citations of a manifest. It never confirms a change of the code."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
 from archlint.citations.audit import Audit, AuditedCitation, audited_citations
-from archlint.citations.citing import citation_for
+from archlint.citations.citing import citation_for, path_from_manifest
 from archlint.citations.following import FollowedSpan
 from archlint.citations.locating import Locator
 from archlint.citations.numbers import shows
@@ -21,7 +21,7 @@ from archlint.records import replace
 
 
 def with_fingerprints(manifests: Sequence[Source], tree: Tree) -> list[Source]:
-    """Return the manifests with a fingerprint on each citation whose code hasn't changed since it was written."""
+    """Return the manifests with a name on each verified citation, and a fingerprint on each other unchanged one."""
     audit = Audit(tree)
     return [_with_fingerprints(source, audit) for source in manifests]
 
@@ -39,19 +39,43 @@ def _with_fingerprints(source: Source, audit: Audit) -> Source:
 
 
 def _edits(locator: Locator) -> Iterator[Edit]:
-    """Yield an edit for each citation whose code is accepted, but whose fingerprint is missing or stale."""
-    document = locator.document
+    """Yield an edit for each citation whose code is accepted, but whose name or fingerprint is missing or stale."""
     for audited in audited_citations(locator):
-        value = audited.value
-        span = _accepted_code(audited, locator)
-        if span is None or (value.citation.fingerprint and _leads_to(value.citation, span, value, locator)):
-            continue
-        citation = replace(value.citation, fingerprint=span_of(span.file, span.lines).fingerprint)
-        # Lines shift too often to renumber them. Only a citation that would lead elsewhere gets a new place.
-        if not _leads_to(citation, span, value, locator):
-            citation = citation_for(span, value, locator)
-        if edit := _citation_edit(value, citation, document):
+        citation = _completed(audited, locator)
+        if citation != audited.value.citation and (edit := _citation_edit(audited.value, citation, locator.document)):
             yield edit
+
+
+def _completed(audited: AuditedCitation, locator: Locator) -> CodeCitation:
+    """Return the citation with what finds its code without a git history."""
+    value = audited.value
+    verification = audited.verification
+    if verification and (verification.fault or verification.has_changed):
+        return value.citation
+    if verification is None or verification.span is None or not verification.holds:
+        return _with_fingerprint(audited, locator)
+    from archlint.citations.verification import name_for
+
+    name, is_enough = name_for(value, locator)
+    # An existing fingerprint stays, because it may confirm a change that the gate hasn't seen yet.
+    citation = value.citation if is_enough else _with_fingerprint(audited, locator)
+    if locator.file_of(value).problem or (is_enough and name.path != locator.file_of(value).path):
+        file = path_from_manifest(name.path, locator)
+        line = verification.span.lines.start + 1
+        citation = replace(citation, file=file, first=line, last=line)
+    return replace(citation, definition=name.text)
+
+
+def _with_fingerprint(audited: AuditedCitation, locator: Locator) -> CodeCitation:
+    value = audited.value
+    span = _accepted_code(audited, locator)
+    if span is None or (value.citation.fingerprint and _leads_to(value.citation, span, value, locator)):
+        return value.citation
+    citation = replace(value.citation, fingerprint=span_of(span.file, span.lines).fingerprint)
+    # Lines shift too often to renumber them. Only a citation that would lead elsewhere gets a new place.
+    if _leads_to(citation, span, value, locator):
+        return citation
+    return replace(citation_for(span, value, locator), definition=citation.definition)
 
 
 def _citation_edit(value: CitedValue, citation: CodeCitation, document: Document) -> Edit | None:

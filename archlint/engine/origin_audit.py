@@ -3,21 +3,24 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, get_args
 
 from archlint.citations.audit import Audit, AuditedCitation, audited_citations
 from archlint.citations.citing import citation_for
+from archlint.citations.following import FollowedSpan
 from archlint.citations.locating import Locator, LostReason
 from archlint.citations.source_files import Unreadable
 from archlint.engine.findings.code_notes import CitingValue, CodeNote, CodeNoteKind, OriginAudit
 from archlint.files.discovery import shown_path
 from archlint.manifest.field_paths import format_route
-from archlint.manifest.pasted.origin_lines import origin_line
+from archlint.manifest.pasted.origin_lines import origin_line, value_line
 from archlint.manifest.text.reader import read
 from archlint.production.blind_spots import OriginsLine
+from archlint.production.cited_code import Protection
 from archlint.records import replace
 
 if TYPE_CHECKING:
+    from archlint.citations.touched import CodeVerdict
     from archlint.engine.findings.results import Report
     from archlint.files.discovery import Source
     from archlint.files.tree import Tree
@@ -36,12 +39,19 @@ def with_origin_audit(report: Report, manifests: Sequence[Source], tree: Tree) -
     audit = Audit(tree)
     total = 0
     notes = []
+    protections: dict[object, list[Protection]] = {}
     for source in manifests:
         locator = audit.locator(read(source.content, source.name))
         total += len(locator.values)
-        stale = (audited for audited in audited_citations(locator) if not audited.is_current)
-        notes += [_note(audited, locator, audit.root_of(locator.document)) for audited in stale]
-    return replace(report, origin_audit=OriginAudit(total, tuple(notes)))
+        for audited in audited_citations(locator):
+            protections.setdefault((source.name, audited.value.origin_path), []).append(audited.protection)
+            if not audited.is_current:
+                notes.append(_note(audited, locator, audit.root_of(locator.document)))
+    # An origin with several places is as good as its worst.
+    levels = get_args(Protection)
+    worst = [max(found, key=levels.index) for found in protections.values()]
+    counts = tuple((level, worst.count(level)) for level in levels)
+    return replace(report, origin_audit=OriginAudit(total, tuple(notes), counts))
 
 
 def _note(audited: AuditedCitation, locator: Locator, root: str) -> CodeNote:
@@ -52,9 +62,15 @@ def _note(audited: AuditedCitation, locator: Locator, root: str) -> CodeNote:
     manifest_line = value.comment_line or document.spans.nearest(value.origin_path)[1].line
     values = (CitingValue(path, f"`{path}`", document.name, manifest_line),)
     result = audited.result
+    if audited.verification and audited.verification.fault:
+        return _contradiction(audited, audited.verification.fault, locator, root, values)
     file = locator.file_of(value) if isinstance(result, LostReason) else result.file
     code_file = value.citation.file if file.problem is Unreadable.OUTSIDE else shown_path(f"{root}/{file.path}")
 
+    if audited.verification and audited.verification.is_ambiguous:
+        return CodeNote(
+            "changed", code_file, value.citation.first, values, happening="the citation fits several places"
+        )
     if isinstance(result, LostReason):  # the code that was originally cited can't be found
         return CodeNote(_KINDS[result], code_file, value.citation.first, values, file.problem or "")
     current_code = result.new
@@ -64,3 +80,26 @@ def _note(audited: AuditedCitation, locator: Locator, root: str) -> CodeNote:
     updated_citation = str(citation_for(current_code, value, locator))
     confirming = origin_line(value.holder, value.route, value.citing(updated_citation))
     return CodeNote("changed", code_file, result.line, values, origin_lines=(OriginsLine(confirming, document.name),))
+
+
+def _contradiction(
+    audited: AuditedCitation, fault: CodeVerdict, locator: Locator, root: str, values: tuple[CitingValue, ...]
+) -> CodeNote:
+    """Return the note on a value that its code contradicts, with the line that updates or confirms it."""
+    value = audited.value
+    span = fault.evidence
+    assert span is not None
+    if fault.numbers:
+        lines = [] if fault.may_be_secret else [value_line(fault.path, fault.numbers[-1], locator.data)]
+    else:
+        lines = [origin_line(value.holder, value.route, value.citing(str(citation_for(span, value, locator))))]
+    is_removed = isinstance(audited.result, FollowedSpan) and audited.result.new is None
+    return CodeNote(
+        "removed" if is_removed else "changed",
+        shown_path(f"{root}/{span.file.path}"),
+        span.lines.start + 1,
+        values,
+        origin_lines=tuple(OriginsLine(line, locator.document.name) for line in lines),
+        happening=fault.happening,
+        updates_value=bool(fault.numbers),
+    )

@@ -1,4 +1,4 @@
-"""The places in code that a manifest cites, such as `read pay.py:54 (code 1beb35)` or `# from pay.py:54`."""
+"""The places in code that a manifest cites, such as `read pay.py:54 (in charge)` or `# from pay.py:54`."""
 
 from __future__ import annotations
 
@@ -13,7 +13,12 @@ from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
 from archlint.records import dataclass
 
-_LINES = r":(?P<first>[0-9]{1,7})(?:-(?P<last>[0-9]{1,7}))?(?![\w/])(?: \(code (?P<fingerprint>[0-9a-f]{6})\))?"
+_DEFINITION = r" \(in (?!(?:\w*seconds|ms|minutes|hours|days)\))(?P<definition>[\w.]{1,200})\)"
+"""`(in seconds)` is a remark."""
+_LINES = (
+    r":(?P<first>[0-9]{1,7})(?:-(?P<last>[0-9]{1,7}))?(?![\w/])"
+    rf"(?:{_DEFINITION})?(?: \(code (?P<fingerprint>[0-9a-f]{{6}})\))?"
+)
 _FIRST_PLACE = re.compile(rf"(?:^read[:,]?(?: from| in)?|, by|^ ?from) `?(?P<file>[^\s:,`][^:,`]{{0,300}}){_LINES}")
 """The place that directly follows the origin's keyword. Its file name may have spaces."""
 PLACE = re.compile(rf"""(?<![^\s,;`"'(])(?P<file>[^\s:,;`"'(][^\s:,;`"']{{0,300}}+){_LINES}""")
@@ -21,20 +26,30 @@ PLACE = re.compile(rf"""(?<![^\s,;`"'(])(?P<file>[^\s:,;`"'(][^\s:,;`"']{{0,300}
 
 @dataclass(frozen=True, slots=True)
 class CodeCitation:
-    """The lines `first` to `last` of a file, counted from 1 when the citation was written."""
+    """The lines `first` to `last` of a file, counted from 1 when the citation was written.
+
+    `definition` names the function or constant that has the value.
+    """
 
     file: str
     first: int
     last: int
     fingerprint: str = ""
+    definition: str = ""
 
     @property
     def place(self) -> str:
         lines = f"{self.first}-{self.last}" if self.last > self.first else str(self.first)
         return f"{self.file}:{lines}"
 
+    @property
+    def unnamed(self) -> CodeCitation:
+        """Return the citation without its definition. `--fix` adds that, so it confirms nothing."""
+        return CodeCitation(self.file, self.first, self.last, self.fingerprint)
+
     def __str__(self) -> str:
-        return f"{self.place} (code {self.fingerprint})" if self.fingerprint else self.place
+        named = f"{self.place} (in {self.definition})" if self.definition else self.place
+        return f"{named} (code {self.fingerprint})" if self.fingerprint else named
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,7 +107,7 @@ def citation_of(match: re.Match[str]) -> CodeCitation:
     """Build a citation from a match of `PLACE`."""
     first = int(match["first"])
     last = max(first, int(match["last"] or first))
-    return CodeCitation(match["file"], first, last, match["fingerprint"] or "")
+    return CodeCitation(match["file"], first, last, match["fingerprint"] or "", match["definition"] or "")
 
 
 def _citations_in_origins(holder: Path, origins: dict[object, object], data: dict[str, object]) -> Iterator[CitedValue]:

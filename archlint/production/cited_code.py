@@ -8,7 +8,9 @@ from archlint.production.blind_spots import OriginsLine
 from archlint.production.parts import Origin
 from archlint.records import dataclass
 
-CodeEdit = Literal["removed", "weakened", "random key", "replaced"]
+CodeEdit = Literal["removed", "weakened", "replaced"]
+Protection = Literal["verified", "watched", "contradicted", "lost"]
+"""How far a citation protects its value, from best to worst."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,7 +28,8 @@ class ChangedCode:
 
     `values` name the cited values, which are declared at `declared_at`. `settings` are the manifest values that the
     code now implies, as YAML. `numbers` are the old and the new number, if they may be shown. `origin_lines` confirm
-    the code, or have `FILE:LINE` to fill in if it `is_gone`.
+    the code, or have `FILE:LINE` to fill in if it `is_gone`. `value_lines` update a number. `happening` is a clause
+    that says what the edit does to a verified value.
     """
 
     at: Origin
@@ -38,6 +41,8 @@ class ChangedCode:
     origin_lines: tuple[OriginsLine, ...]
     is_gone: bool
     numbers: tuple[str, ...] = ()
+    happening: str = ""
+    value_lines: tuple[OriginsLine, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

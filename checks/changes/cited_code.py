@@ -14,23 +14,24 @@ from archlint.production.findings import FileFinding
 _EDITS = {
     "removed": "was removed",
     "weakened": "was cut",
-    "random key": "now makes a different key on each attempt",
     "replaced": "has another number",
 }
 
 
 @check("CHG010", "cited-code-changed", severity=WARNING, harm=3, when=3, traits=(Trait.NOT_IGNORABLE,))
 def cited_code_changed(code: ChangedCode) -> Iterator[FileFinding]:
-    """A change cuts code that the manifest cites, or replaces its number.
+    """A change breaks a safeguard in cited code, or replaces its number.
 
     What it finds: with `--new-since`, an edit of the code behind an origin such as `read pay.py:54`, while the manifest
     still declares the old value:
 
-    - A safeguard's code is deleted or switched off, a guard loses its `return`, or an idempotency key becomes random.
+    - An idempotency key no longer reaches the write on every path, or differs between attempts.
+    - A duplicate check can no longer prevent the write, or its marker is no longer saved.
     - The declared number is replaced by another.
+    - The code of another safeguard is deleted or switched off.
 
-    archlint tries the value that the code now implies. It only warns if that adds a warning or an error. Any other edit
-    of cited code is named, and makes the verdict "Needs review". Formatting, comments, logging and moves don't count.
+    archlint tries the value that the code now implies. It only warns if that adds a warning or an error. A refactoring
+    that keeps a verified value passes. Any other edit of cited code makes the verdict "Needs review".
 
     Why it matters: the other checks trust the manifest. If it declares a safeguard that the code has lost, they pass a
     system that is at risk.
@@ -80,11 +81,16 @@ def cited_code_changed(code: ChangedCode) -> Iterator[FileFinding]:
     # This is the finding that would appear if the declared value no longer held.
     risk = code.stake
     consequence = f". {risk.message}" if risk.message else ""
+    summary = f"the code for {values} {edit}"
+    problem = f"The code for {values} {edit}, but the manifest still declares {old_value}"
+    if code.happening:
+        summary = f"{code.happening}, which breaks {values}"
+        problem = f"{code.happening.capitalize()}, but the manifest still declares {values}"
     yield FileFinding(
         at=code.at,
-        summary=f"the code for {values} {edit}",
-        message=f"The code for {values} {edit}, but the manifest still declares {old_value} "
-        f"({', '.join(code.declared_at)}). If it no longer holds: {risk.code} ({risk.severity}){consequence}",
+        summary=summary,
+        message=f"{problem} ({', '.join(code.declared_at)}). "
+        f"If it no longer holds: {risk.code} ({risk.severity}){consequence}",
         remedy=_ways_to_match(code),
     )
 
@@ -92,11 +98,12 @@ def cited_code_changed(code: ChangedCode) -> Iterator[FileFinding]:
 def _ways_to_match(code: ChangedCode) -> Fix:
     """Return the alternative fixes that make the code and the manifest agree again."""
     update = f"set {listed_fields(code.settings)}" if code.settings else "set the new value"
+    update = how_to_paste(code.value_lines) if code.value_lines else f"{update} in the manifest"
     condition = "If it moved to FILE:LINE," if code.is_gone else "If it still holds,"
     return Fix(
         (
             Alternative("Restore the code."),
-            Alternative(f"If it no longer holds, {update} in the manifest."),
+            Alternative(f"If it no longer holds, {update}."),
             Alternative(f"{condition} {how_to_paste(code.origin_lines)}."),
         )
     )

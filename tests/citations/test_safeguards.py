@@ -1,4 +1,4 @@
-"""What an edit of cited code means, in several languages. A `<` at the end of a line marks it as cited."""
+"""What the text fallback makes of an edit, in several languages. A `<` at the end of a line marks it as cited."""
 
 import pytest
 
@@ -116,8 +116,8 @@ CASES = [
     ("a.py", PYTHON, "timeout=5", "timeout=2.5", TIMEOUT, "2.5s"),
     ("a.py", PYTHON, "timeout=5", "timeout=50, verify=False", TIMEOUT, "50s"),
     ("a.py", PYTHON, "timeout=5", "timeout=(1, 5)", TIMEOUT, "changed"),
-    ("a.py", PYTHON, "order.id}", "str(uuid.uuid4())}", KEY, "cut"),
-    ("a.py", PYTHON, "order.id}", 'f"{order.id}-{time.time()}"}', KEY, "cut"),
+    ("a.py", PYTHON, "order.id}", "str(uuid.uuid4())}", KEY, "changed"),
+    ("a.py", PYTHON, "order.id}", 'f"{order.id}-{time.time()}"}', KEY, "changed"),
     ("a.py", PYTHON, "order.id}", "str(order.uuid)}", KEY, "changed"),
     ("a.py", PYTHON, "order.id}", "uuid5(SPACE, order.id)}", KEY, "changed"),
     ("a.py", PYTHON, '{"Idempotency-Key": order.id}', "idempotency_headers(order)", KEY, "changed"),
@@ -152,8 +152,8 @@ CASES = [
     ),
     ("a.py", PYTHON, PYTHON_CALL, f"    try:\n    {PYTHON_CALL}\n    except OSError:\n        raise", KEY, "same"),
     ("a.py", PYTHON_GUARD, GUARD, "", DEDUPE, "cut"),
-    ("a.py", PYTHON_GUARD, "already_seen(message.id)", "False", DEDUPE, "cut"),
-    ("a.py", PYTHON_GUARD, "        return\n", "        pass\n", DEDUPE, "cut"),
+    ("a.py", PYTHON_GUARD, "already_seen(message.id)", "False", DEDUPE, "changed"),
+    ("a.py", PYTHON_GUARD, "        return\n", "        pass\n", DEDUPE, "changed"),
     ("a.py", PYTHON_GUARD, "        audit(message)\n", "", DEDUPE, "changed"),
     ("a.py", PYTHON_GUARD, "already_seen(message.id)", "is_known(event.key)", DEDUPE, "changed"),
     ("a.py", PYTHON_GUARD, "        audit(message)\n", "        audit(message)\n" * 20, DEDUPE, "changed"),
@@ -175,7 +175,7 @@ CASES = [
     ("a.py", "@task(max_retries=3, delay=4) <\ndef f():\n    pass\n", "=4", "=40", ("max_deliveries", 4), "changed"),
     ("a.go", GO, GO_HEADER, "", KEY, "cut"),
     ("a.go", GO, GO_HEADER, f"\t/*\n{GO_HEADER}\t*/\n", KEY, "cut"),
-    ("a.go", GO, "order.ID", "uuid.New().String()", KEY, "cut"),
+    ("a.go", GO, "order.ID", "uuid.New().String()", KEY, "changed"),
     ("a.go", GO, "order.ID", "order.Reference", KEY, "changed"),
     (
         "a.go",
@@ -192,7 +192,7 @@ CASES = [
     ("A.java", JAVA, "readTimeout(5", "readTimeout(120", TIMEOUT, "120s"),
     ("A.java", JAVA, "5, TimeUnit.SECONDS", "2, TimeUnit.MINUTES", TIMEOUT, "changed"),
     ("A.java", JAVA, "connectTimeout(1", "connectTimeout(2", TIMEOUT, "same"),
-    ("A.java", JAVA_GUARD, "            return;\n", "", DEDUPE, "cut"),
+    ("A.java", JAVA_GUARD, "            return;\n", "", DEDUPE, "changed"),
     ("A.java", JAVA_GUARD, "\n        {\n            return;\n        }", " { return; }", DEDUPE, "same"),
     (
         "A.java",
@@ -204,8 +204,8 @@ CASES = [
     ),
     ("a.ts", SCRIPT, SCRIPT_KEY, "", KEY, "cut"),
     ("a.ts", SCRIPT, SCRIPT_KEY, f"    // {SCRIPT_KEY}", KEY, "cut"),
-    ("a.ts", SCRIPT, "`order-${order.id}`", "crypto.randomUUID()", KEY, "cut"),
-    ("a.ts", SCRIPT, "${order.id}", "${order.id}-${Date.now()}", KEY, "cut"),
+    ("a.ts", SCRIPT, "`order-${order.id}`", "crypto.randomUUID()", KEY, "changed"),
+    ("a.ts", SCRIPT, "${order.id}", "${order.id}-${Date.now()}", KEY, "changed"),
     ("a.ts", SCRIPT, SCRIPT_KEY, "    {\n      idempotencyKey: `order-${order.id}`,\n    },\n", KEY, "same"),
     ("a.rb", RUBY, "    return if Payment.exists?(order_id: id)\n", "", DEDUPE, "cut"),
     ("a.rb", RUBY, "Payment.exists?(order_id: id)", "Payment.where(order_id: id).any?", DEDUPE, "changed"),
@@ -246,3 +246,17 @@ def test_code_added_above_an_edited_line_is_not_part_of_it():
     after = CodeFile("a.py", before.content.replace(b"response = session.", b"sign(body)\n    response = http."))
     follower = Follower(lambda path: CodeFile(path, Unreadable.MISSING), lambda _: after, list)
     assert follower.follow(extent_of(before, range(3, 4))).new.lines == range(4, 5)
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "reordered"),
+    [
+        ("a.yml", "cards:\n  timeout: 5 <\nmail:\n  timeout: 5\n", "mail:\n  timeout: 5\ncards:\n  timeout: 90\n"),
+        ("a.toml", "[cards]\ntimeout = 5 <\n[mail]\ntimeout = 5\n", "[mail]\ntimeout = 5\n[cards]\ntimeout = 90\n"),
+        ("a.properties", "a.timeout=5 <\nx=1\nb.timeout=5\n", "b.timeout=5\nx=1\na.timeout=90\n"),
+    ],
+)
+def test_a_setting_is_followed_by_its_key_path(name, text, reordered):
+    old = text.replace(" <\n", "\n")
+    assert result(name, text, old, reordered, *TIMEOUT) == "90s"
+    assert result(name, text, old, reordered.replace("90", "5"), *TIMEOUT) == "same"

@@ -82,12 +82,12 @@ def test_fix_adds_each_fingerprint_once_and_changes_nothing_else(archlint):
     start(manifest=text)
     commit({"pay.py": "import os\n" + PAY})
     archlint("check", "--fix")
-    assert re.subn(r" \(code [0-9a-f]{6}\)", "", manifest()) == (text, 5)
+    assert re.subn(r" \((?:code [0-9a-f]{6}|in pay)\)", "", manifest()) == (text, 5)
     shift()
     edit("pay.py", "import os\n", "")
     fingerprinted = manifest()
     archlint("check", "--fix")
-    assert manifest().count("(code ") == 5
+    assert manifest().count("(code ") + manifest().count("(in pay)") == 5
     assert manifest().count("pay.py:11") == fingerprinted.count("pay.py:11")
 
 
@@ -102,7 +102,7 @@ def test_fix_cites_the_new_file_of_moved_code(archlint):
 
 
 def test_fingerprints_never_change(archlint):
-    start()
+    start(manifest=MANIFEST.replace("read pay.py", "default of Stripe, by pay.py"))  # a verified value gets a name
     archlint("check", "--fix")
     # Manifests store them. Each is the low 24 bits of the CRC-32 of the code, without layout and logging.
     cited = ["@task(max_retries=3)defpay(order):", "ifseen(order.id):return", "idempotency_key=order.id", "timeout=5"]

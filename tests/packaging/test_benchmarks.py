@@ -105,6 +105,13 @@ def test_the_benchmark_runs() -> None:
 
 
 @pytest.mark.tier("ci")
+def test_the_large_cited_file_has_five_verified_values(tmp_path: Path) -> None:
+    citations.write_large_repository(tmp_path / "large", cites_code=True)
+    assert (tmp_path / "large" / "billing.py").read_text().count("\n") == 3000
+    assert b"5 verified" in check(tmp_path / "large").output
+
+
+@pytest.mark.tier("ci")
 def test_the_cases_with_citations_pass_or_block_as_without_them(tmp_path: Path) -> None:
     folders = tmp_path / "cited", tmp_path / "plain"
     citations.write_repository(folders[0], cites_code=True, commits=2)

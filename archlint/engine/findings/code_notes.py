@@ -6,6 +6,7 @@ from collections.abc import Iterable
 from typing import Literal
 
 from archlint.production.blind_spots import OriginsLine
+from archlint.production.cited_code import Protection
 from archlint.records import dataclass, replace
 
 CodeNoteKind = Literal[
@@ -19,6 +20,7 @@ CodeNoteKind = Literal[
     "no-history",
     "confirmed",
     "dropped",
+    "missing",
 ]
 
 
@@ -36,8 +38,11 @@ class CitingValue:
 class CodeNote:
     """One place in code, and the `values` that cite it. It holds no text of that code, which may be a secret.
 
-    `detail` is the kind of new work, or why a file is unreadable. `numbers` are a replaced number and its replacement.
+    `detail` is the kind of new work, why a file is unreadable, or the places of missing code.
+    `numbers` are a replaced number and its replacement.
     `origin_lines` confirm the code when they are pasted. `is_untried` means that its trial couldn't finish.
+    `happening` says what an edit does to a verified value. With `updates_value`, the lines set a new number instead.
+    `is_unrelated` means that the change has nothing to do with the missing code.
     """
 
     kind: CodeNoteKind
@@ -48,11 +53,14 @@ class CodeNote:
     numbers: tuple[str, ...] = ()
     origin_lines: tuple[OriginsLine, ...] = ()
     is_untried: bool = False
+    happening: str = ""
+    updates_value: bool = False
+    is_unrelated: bool = False
 
     @property
     def needs_review(self) -> bool:
         """Return whether the author has neither confirmed the code nor deleted its origin."""
-        return self.kind not in ("confirmed", "dropped")
+        return self.kind not in ("confirmed", "dropped") and not self.is_unrelated
 
     @property
     def annotated(self) -> tuple[str, int]:
@@ -81,7 +89,8 @@ def merged_notes(notes: Iterable[CodeNote]) -> tuple[CodeNote, ...]:
 
 @dataclass(frozen=True, slots=True)
 class OriginAudit:
-    """The `notes` on the citations that are stale or can't be verified, out of `total`."""
+    """The `notes` on the citations that are stale or can't be verified, out of `total`. `counts` are of origins."""
 
     total: int
     notes: tuple[CodeNote, ...]
+    counts: tuple[tuple[Protection, int], ...]

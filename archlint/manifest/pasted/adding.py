@@ -1,4 +1,4 @@
-"""Adds an answer to a manifest's tree, without overwriting a value."""
+"""Adds an answer to a manifest's tree, by default without overwriting a value."""
 
 from __future__ import annotations
 
@@ -24,7 +24,9 @@ class ConflictError(Exception):
         self.value = value
 
 
-def with_answer(written: Any, joined: Any, path: Path, value: Any, depth: int = 0) -> tuple[Any, Path]:
+def with_answer(
+    written: Any, joined: Any, path: Path, value: Any, depth: int = 0, *, overwrites: bool = False
+) -> tuple[Any, Path]:
     """Return a copy of the manifest tree `written` with the value added, and its path there. Raises ConflictError.
 
     `path` leads into `joined`, the manifest merged with its deployment files. Each recursive call handles the step
@@ -32,7 +34,7 @@ def with_answer(written: Any, joined: Any, path: Path, value: Any, depth: int = 
     """
     here = path[:depth]
     if depth == len(path):
-        return _merged(written, value, path), ()
+        return value if overwrites else _merged(written, value, path), ()
     step = path[depth]
     if written in (ABSENT, None):
         written = [] if isinstance(step, int) else _new_mapping(here, joined)
@@ -43,7 +45,7 @@ def with_answer(written: Any, joined: Any, path: Path, value: Any, depth: int = 
     if isinstance(step, int):
         # The index refers to the merged list. The manifest may have that item elsewhere, or not at all.
         step = index_of_item(copy, step, value_at(joined, (*here, step)))
-    copy[step], below = with_answer(value_at(copy, (step,)), joined, path, value, depth + 1)
+    copy[step], below = with_answer(value_at(copy, (step,)), joined, path, value, depth + 1, overwrites=overwrites)
     return copy, (step, *below)
 
 

@@ -151,10 +151,24 @@ def _added(path: Path, value: Any, manifest: Document, joined: Document) -> tupl
     try:
         tree, written_path = with_answer(manifest.data, joined.data, path, long_form_at(path, value))
     except ConflictError as conflict:
+        if conflict.path[: len(path)] == path and (updated := _with_cited_number(path, value, manifest, joined)):
+            return updated
         existing = flow(as_typed(conflict.value, manifest, [conflict.path]))
         reason = f"`{format_route(conflict.path, joined.data)}` is already set to `{existing}`"
         raise RejectionError(reason, _REMOVE_ONE, conflict.path) from None
     return replace(manifest, data=tree), written_path
+
+
+def _with_cited_number(path: Path, value: Any, manifest: Document, joined: Document) -> tuple[Document, Path] | None:
+    """Return what `_added` does if the value replaces a number that is read from code, and otherwise None."""
+    from archlint.manifest.citations import cited_values
+
+    if not str(value)[:1].isdigit() or not str(value_at(joined.data, path))[:1].isdigit():
+        return None
+    tree, written_path = with_answer(manifest.data, joined.data, path, value, overwrites=True)
+    cited_paths = (cited for citing in cited_values(manifest) if citing.is_read for cited in citing.paths)
+    is_cited = any(written_path[: len(cited)] == cited for cited in cited_paths)
+    return (replace(manifest, data=tree), written_path) if is_cited else None
 
 
 def _excerpt(manifest: Document, path: Path) -> Document:

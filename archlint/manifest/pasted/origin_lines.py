@@ -1,4 +1,4 @@
-"""Writes the line that sets an origin when it is pasted at the end of a manifest."""
+"""Writes the line that sets an origin or a cited number when it is pasted at the end of a manifest."""
 
 from __future__ import annotations
 
@@ -11,3 +11,8 @@ from archlint.manifest.text.writing import scalar
 
 def origin_line(holder: Path, route: str, text: str) -> str:
     return f"{format_route((*holder, ORIGINS, route), {})}: {scalar(without_credentials(text))}"
+
+
+def value_line(path: Path, value: object, data: dict[str, object]) -> str:
+    """Return the line that gives a cited number a new value."""
+    return f"{format_route(path, data)}: {value}"

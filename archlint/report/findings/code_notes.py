@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.phrases import counted, first_few, listed
+from archlint.phrases import as_sentence, counted, first_few, listed
 from archlint.production.blind_spots import how_to_paste
 
 if TYPE_CHECKING:
@@ -21,15 +21,17 @@ _NEW_WORK = {
     "payment": "a new payment ({place}). Describe the call and its idempotency key, and cite this line.",
 }
 _CHANGE_TEMPLATES = {
-    "changed": "Code changed: {place}, the origin of {values}. Check the value ({declared_at}).",
+    "changed": "Code changed: {place}, the origin of {values}.{happening} Check the value ({declared_at}).",
     "replaced": "Code changed: {place}, the origin of {values}, changes from {before} to {after}. "
     "Update {declared_at}.",
-    "removed": "Code removed: {place}, the origin of {values}. Update {declared_at}, or cite the code's new place.",
+    "removed": "Code removed: {place}, the origin of {values}.{happening} "
+    "Update {declared_at}, or cite the code's new place.",
     "unreadable": "Code not read: {file} {detail}, so the origin of {values} can't be followed ({declared_at}).",
     "no-code": "Wrong origin: {place}, cited for {values}, has no such code ({declared_at}).",
     "no-number": "Wrong origin: {place}, cited for {values}, doesn't have that number ({declared_at}). "
     "Cite the line that sets it, or add the arithmetic after a comma.",
     "confirmed": "Confirmed: {values} still holds after {place} changed, according to the author.",
+    "missing": "Not protected: the cited code is missing at {detail}. `archlint check --show-unknown` lists all.",
     "dropped": "Origin deleted: {values} no longer cites {file}, so changes to that code aren't checked.",
 }
 _STALE_TEMPLATES = {
@@ -60,7 +62,10 @@ def stale_origin_line(note: CodeNote) -> str:
 
 
 def stale_origin_lines(audit: OriginAudit, *, lists_all: bool) -> Iterator[str]:
-    """Yield a line for each stale origin of an audit, or else one line that counts them."""
+    """Yield how many values are protected, and then each stale origin or one line that counts them."""
+    if audit.total:
+        labels = {"watched": "only watched"}
+        yield f"Cited values: {', '.join(f'{count:,} {labels.get(level, level)}' for level, count in audit.counts)}."
     stale = [note for note in audit.notes if note.kind != "no-history"]
     if lists_all:
         yield from map(stale_origin_line, stale)
@@ -83,6 +88,8 @@ def review_counts(notes: Sequence[CodeNote]) -> list[str]:
 
 
 def _why_stale(note: CodeNote) -> str:
+    if note.happening:
+        return f"at {note.file}:{note.line}, {note.happening}"
     return _filled(_STALE_TEMPLATES[note.kind], note)
 
 
@@ -92,6 +99,7 @@ def _filled(template: str, note: CodeNote) -> str:
         place=f"{note.file}:{note.line}",
         file=note.file,
         detail=note.detail,
+        happening=f" {as_sentence(note.happening)}" if note.happening else "",
         values=listed([value.label for value in note.values] or [""]),
         declared_at=", ".join(dict.fromkeys(f"{value.file}:{value.line}" for value in note.values)),
         before=before,
@@ -100,4 +108,5 @@ def _filled(template: str, note: CodeNote) -> str:
 
 
 def _how_to_confirm(note: CodeNote) -> str:
-    return f" If it still holds, {how_to_paste(note.origin_lines)}." if note.origin_lines else ""
+    purpose = "To update the value" if note.updates_value else "If it still holds"
+    return f" {purpose}, {how_to_paste(note.origin_lines)}." if note.origin_lines else ""

@@ -61,6 +61,7 @@ def _optional_members(report: Report) -> Iterator[tuple[str, str]]:
     if report.unknown_limits:
         yield "without_limits", _rows(report.without_limits)
     if report.origin_audit:
+        yield "cited_values", _encode(dict(report.origin_audit.counts))
         yield "stale_origins", _rows(_code_notes_json(report))
     if report.other_systems or report.unread_systems:
         yield "others", _rows(_others_json(report))

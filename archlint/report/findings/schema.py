@@ -48,6 +48,7 @@ def report_schema(draft: Draft = "2020-12") -> Schema:
             without_limits=_list("Components whose technology or plan has no known limits", {"type": "string"}),
             notes=_list("What was skipped, or checked differently from what the files specify", {"type": "string"}),
             others=_list("Other teams' systems. Unread systems that a change needs are listed in `since`", _OTHER),
+            cited_values=_CITED_VALUES,
             stale_origins=_list("Citations that are stale or can't be verified, without --new-since", _CODE_NOTE),
             inventory=_INVENTORY,
             since=_SINCE,
@@ -356,14 +357,23 @@ _SINCE = _with_optional(
         "Warnings and errors that disappeared because a value was deleted or relaxed", _UNCHECKED_FINDING
     ),
 )
+_CITED_VALUES = _closed_object(
+    "How many values that cite code are protected, without --new-since",
+    verified=_count("The code has the value"),
+    watched=_count("The value isn't verified, but edits of its code are reported"),
+    contradicted=_count("The code has another value, or has lost the safeguard"),
+    lost=_count("The cited code is missing"),
+)
 _CODE_NOTE = _closed_object(
     "A place in application code",
     kind={"description": "What happened to it", "enum": list(get_args(CodeNoteKind))},
     file=_text("The file"),
     line=_count("Line number, or where the deleted code was"),
     paths=_list("Paths of the values that cite it; empty for new work", {"type": "string"}),
-    needs_review={"description": "False if the author has confirmed it, or deleted its origin", "type": "boolean"},
-    origin_lines=_list("Lines that confirm the code when pasted at the end of the manifest", {"type": "string"}),
+    needs_review={"description": "False if it is confirmed, no longer cited, or was missing before", "type": "boolean"},
+    origin_lines=_list(
+        "Lines to paste into the manifest, which confirm the code or update its number", {"type": "string"}
+    ),
     message=_text("The line of the text report"),
 )
 _SINCE = _with_optional(_SINCE, code=_list("Edits of cited code that are no findings, and uncited work", _CODE_NOTE))

@@ -12,6 +12,8 @@ from archlint.engine.gate.code.values import citing_value
 from archlint.engine.gate.deciding.hidden_findings import findings_on
 from archlint.engine.gate.edits.owners import owner_of
 from archlint.engine.gate.loading.values import as_text
+from archlint.manifest.pasted.origin_lines import value_line
+from archlint.production.blind_spots import OriginsLine
 from archlint.production.cited_code import ChangedCode, Stake
 from archlint.records import replace
 from archlint.system.build import COMPONENT_SECTIONS
@@ -41,9 +43,9 @@ def _group_key(value: EditedValue) -> Hashable:
     """Return a key shared by the values that are reported together: same line, system and kind of edit."""
     followed = value.touched.followed
     place = followed.file.path, followed.line, value.field.version.name
-    if value.confirmation:
+    if _is_confirmed(value):
         return *place, "confirmed"
-    return (*place, value.implied.edit, value.implied.numbers) if value.implied else place
+    return (*place, value.implied.edit, value.implied.numbers, value.implied.given) if value.implied else place
 
 
 def _report(
@@ -54,7 +56,9 @@ def _report(
     if first.confirmation or first.implied is None:
         yield _note(group, manifests)
         return
-    findings = trials.new_findings([rewrite for value in group if value.implied for rewrite in value.implied.rewrites])
+    findings = trials.new_findings(
+        [rewrite for value in group if value.implied for rewrite in value.implied.rewrites], first.implied.given
+    )
     if findings:
         yield from _findings(group, findings[0], manifests)
     else:
@@ -66,7 +70,8 @@ def _note(group: Sequence[EditedValue], manifests: CitingManifests) -> CodeNote:
     first = group[0]
     followed = first.touched.followed
     code_still_exists = followed.new is not None
-    needs_confirmation = code_still_exists and first.confirmation is None
+    needs_confirmation = code_still_exists and not _is_confirmed(first)
+    value_lines = _value_lines(group) if needs_confirmation else ()
     why_unreadable = followed.file.problem or ""
     return CodeNote(
         _kind_of_note(first),
@@ -75,13 +80,38 @@ def _note(group: Sequence[EditedValue], manifests: CitingManifests) -> CodeNote:
         values=tuple(citing_value(value.field) for value in group),
         detail="" if first.confirmation else why_unreadable,
         numbers=first.implied.numbers if first.implied and needs_confirmation else (),
-        origin_lines=tuple(dict.fromkeys(value.origin_line for value in group if needs_confirmation)),
+        origin_lines=value_lines or tuple(dict.fromkeys(value.origin_line for value in group if needs_confirmation)),
+        happening="" if first.confirmation else _happening(group),
+        updates_value=bool(value_lines),
     )
+
+
+def _is_confirmed(value: EditedValue) -> bool:
+    """Return whether the author's word settles it. Against a verified number, it only ends the block."""
+    has_other_number = bool(value.touched.verdict and value.implied and value.implied.numbers)
+    return value.confirmation is not None and not has_other_number
+
+
+def _happening(group: Sequence[EditedValue]) -> str:
+    """Return what the edit does to the verified values, unless two numbers say that."""
+    verdicts = (value.touched.verdict for value in group if not (value.implied and value.implied.numbers))
+    return " and ".join(dict.fromkeys(verdict.happening for verdict in verdicts if verdict))
+
+
+def _value_lines(group: Sequence[EditedValue]) -> tuple[OriginsLine, ...]:
+    """Return the lines that give the manifest the code's new numbers."""
+    lines = (
+        OriginsLine(value_line(rewrite.location.path, rewrite.data, version.merged), version.document.name)
+        for implied, version in ((value.implied, value.field.version) for value in group)
+        if implied and implied.numbers
+        for rewrite in implied.rewrites
+    )
+    return tuple(dict.fromkeys(lines))
 
 
 def _kind_of_note(value: EditedValue) -> CodeNoteKind:
     followed = value.touched.followed
-    if value.confirmation:
+    if _is_confirmed(value):
         return "confirmed"
     if followed.file.problem:
         return "unreadable"
@@ -110,7 +140,9 @@ def _findings(
         stake=Stake(worst.selector, worst.severity.label, "" if implied.may_be_secret else worst.message),
         settings=() if implied.may_be_secret else tuple(dict.fromkeys(settings)),
         origin_lines=tuple(dict.fromkeys(value.origin_line for value in group)),
-        is_gone=followed.new is None,
+        is_gone=first.touched.evidence is None,
+        happening=_happening(group),
+        value_lines=_value_lines(group),
         numbers=implied.numbers,
     )
     path = values[0].path

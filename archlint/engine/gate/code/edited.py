@@ -17,8 +17,8 @@ from archlint.production.blind_spots import OriginsLine
 from archlint.records import dataclass, replace
 
 if TYPE_CHECKING:
-    from archlint.citations.change import EditedCitation
     from archlint.citations.spans import CodeSpan
+    from archlint.citations.touched import EditedCitation
     from archlint.engine.gate.code.manifests import CitingManifest, CitingManifests
     from archlint.engine.gate.loading.values import Field
     from archlint.manifest.citations import CitedValue
@@ -91,10 +91,10 @@ def _confirmation(
     """Return the first citation that the author adds to a field to confirm its edited code, or None."""
     if head is None:
         return None
-    old_citations = {value.citation for value in was_cited}
-    drops_old_citation = all(value.citation != touched.value.citation for value in now_cited)
+    old_citations = {value.citation.unnamed for value in was_cited}
+    drops_old_citation = all(value.citation.unnamed != touched.value.citation.unnamed for value in now_cited)
     for value in now_cited:
-        is_added = value.citation not in old_citations
+        is_added = value.citation.unnamed not in old_citations
         if is_added and _confirms(value, head, touched, drops_old_citation=drops_old_citation):
             return value
     return None
@@ -103,7 +103,7 @@ def _confirmation(
 def _restores_number(touched: EditedCitation, field: Field) -> bool:
     """Return whether the edit restores the originally cited code, which contains the declared number."""
     span = touched.followed.new
-    if span is None or span.signature != touched.cited.signature:
+    if span is None or touched.verdict or span.signature != touched.cited.signature:
         return False
     return any(shows(span, number) for number in declared_numbers(field.path, field.data))
 
@@ -116,9 +116,13 @@ def _confirms(added: CitedValue, head: CitingManifest, touched: EditedCitation, 
     located = head.locator.locate(added)
     if not isinstance(located, FollowedSpan) or not located.is_same or located.new is None:
         return False
-    edited_code = touched.followed.new
-    if edited_code is not None and located.new.overlaps(edited_code):
+    if not head.locator.is_exact(added):
+        return False
+    if touched.evidence is not None and located.new.overlaps(touched.evidence):
         return True
+    # Citing the value's own line again says nothing about an edit elsewhere, such as in a helper.
+    if touched.verdict and touched.verdict.span and located.new.overlaps(touched.verdict.span):
+        return False
     # The fingerprint of deleted code may match identical code elsewhere, so also require history or the exact line.
     written = head.locator.written(added)
     has_history = isinstance(written, OriginalCode) and bool(written.commit)
@@ -127,7 +131,9 @@ def _confirms(added: CitedValue, head: CitingManifest, touched: EditedCitation, 
         return False
 
     is_same_code = located.new.signature == touched.followed.old.signature
-    repeats_old_citation = is_same_code and added.citation.place == touched.value.citation.place
+    repeats_old_citation = is_same_code and (
+        bool(touched.verdict) or added.citation.place == touched.value.citation.place
+    )
     return drops_old_citation and not repeats_old_citation
 
 
@@ -135,9 +141,9 @@ def _new_places(touched: EditedCitation, all_touched: Sequence[EditedCitation]) 
     """Return the edited places of one origin. A pasted line replaces the whole origin, so it has to cover them all."""
     same_origin = (other for other in all_touched if other.value.origin_path == touched.value.origin_path)
     return [
-        NewPlace(other.value, other.followed.new, is_added=other.is_related)
+        NewPlace(other.value, other.evidence, is_added=other.is_related)
         for other in same_origin
-        if other is touched or other.followed.new is not None
+        if other is touched or other.evidence is not None
     ]
 
 

@@ -14,10 +14,12 @@ from archlint.engine.gate.edits.secrets import secret_lines
 from archlint.engine.gate.loading.rewriting import FieldLocation, Rewrite
 from archlint.engine.gate.loading.values import Field, field_at
 from archlint.manifest.text.credentials import names_a_secret
+from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.records import dataclass, replace
 
 if TYPE_CHECKING:
-    from archlint.citations.change import EditedCitation
+    from archlint.citations.touched import CodeVerdict, EditedCitation
+    from archlint.manifest.text.problems import Path
     from archlint.production.cited_code import CodeEdit
 
 _CALLING = ("calls", "publishes")
@@ -30,6 +32,8 @@ class ImpliedValues:
     edit: CodeEdit
     rewrites: tuple[Rewrite, ...]
     numbers: tuple[str, ...] = ()
+    given: tuple[Rewrite, ...] = ()
+    """Edits that only set up the trial, so that their own findings don't count."""
 
     @property
     def may_be_secret(self) -> bool:
@@ -41,8 +45,10 @@ def implied_by(touched: EditedCitation, old: Field, new: Field) -> ImpliedValues
     """Return what the manifest would have to say instead of `new`, or None if the edit doesn't show that."""
     if not touched.value.is_read:  # only a value that was read from the code has to match it
         return None
-    if touched.is_one_of_several_uses:  # the edited use of a constant may be for another call
+    if touched.is_indirect:
         return None
+    if touched.verdict:
+        return _implied_by_verdict(touched.verdict, touched.value.paths[0], new)
     implications = [*_removed_safeguards(touched, new), *_replaced_numbers(touched, old, new)]
     if not implications:
         return None
@@ -52,6 +58,29 @@ def implied_by(touched: EditedCitation, old: Field, new: Field) -> ImpliedValues
     # If any value may be a secret, the result must be treated as one.
     first = next((implied for implied in implications if implied.may_be_secret), implications[0])
     return replace(first, rewrites=tuple(reversed(rewrites.values())))
+
+
+def _implied_by_verdict(verdict: CodeVerdict, cited_path: Path, cited: Field) -> ImpliedValues | None:
+    """Return the worst value or the new number of a verified value that is now broken."""
+    # The verdict may be about a value inside the cited field, or about the safeguard around it.
+    path = (*cited.path, *verdict.path[len(cited_path) :])[: len(cited.path) + len(verdict.path) - len(cited_path)]
+    if not verdict.is_broken or value_at(cited.version.merged, path) is ABSENT:
+        return None
+    field = field_at(cited.version, path)
+    location = FieldLocation(field.version, path)
+    if verdict.numbers:
+        if any(is_declared_as(verdict.numbers[-1], number) for number in declared_numbers(path, field.data)):
+            return None
+        shown_numbers = () if verdict.may_be_secret else tuple(map(str, verdict.numbers))
+        return ImpliedValues("replaced", (Rewrite(location, verdict.numbers[-1]),), shown_numbers)
+    worst = worst_value(field)
+    if worst is None or type(worst) is int:  # without a count in the code, an unknown default applies
+        return None
+    retries = (*path[:-1], "retries")
+    if verdict.covers_own_retries and value_at(field.version.merged, retries) is not ABSENT:
+        without_retries = Rewrite(FieldLocation(field.version, retries), "none")
+        return ImpliedValues("weakened", (Rewrite(location, worst),), given=(without_retries,))
+    return ImpliedValues("weakened" if verdict.span else "removed", (Rewrite(location, worst),))
 
 
 def _removed_safeguards(touched: EditedCitation, field: Field) -> Iterator[ImpliedValues]:
@@ -91,7 +120,7 @@ def _replaced_numbers(touched: EditedCitation, old: Field, new: Field) -> Iterat
     for number in declared_numbers(old.path, old.data):
         declared = now_declared.get(number.path[len(old.path) :])
         replaced = replacement(number, touched.cited, touched.followed.old, span)
-        if declared is None or replaced is None or is_declared_as(replaced, declared):
+        if declared is None or replaced is None or is_declared_as(replaced.value, declared):
             continue
         is_secret = any(map(names_a_secret, replaced.words)) or replaced.line + 1 in secret_lines(span.file.lines)
         rewrite = Rewrite(FieldLocation(new.version, declared.path), replaced.value)

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from functools import cached_property
 from typing import TYPE_CHECKING
 
-from archlint.citations.change import CodeChange
+from archlint.citations.change import code_change_of
 from archlint.citations.locating import Locator
 from archlint.citations.source_files import CodeFile, Unreadable
 from archlint.engine.gate.code.values import fields_citing
@@ -44,7 +44,7 @@ class CitingManifests:
 
     def __init__(self, comparison: Comparison) -> None:
         self.comparison = comparison
-        self.change = CodeChange(comparison.revision)
+        self.change = code_change_of(comparison.revision)
         outside = comparison.before.outside_of(comparison.after)
         base_versions = (
             version for version in _citing_versions(comparison.before) if version.document.name not in outside

@@ -2,25 +2,31 @@
 
 from __future__ import annotations
 
+import posixpath
 from collections.abc import Container, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.citations.locating import LostReason
+from archlint.citations.missing import verification_of
 from archlint.citations.spans import cited_span
 from archlint.engine.findings.code_notes import CodeNote, CodeNoteKind
 from archlint.engine.findings.results import FileVerdict
 from archlint.engine.gate.code.edited import NewPlace, confirming_line
 from archlint.engine.gate.code.values import citing_value, field_in_head, fields_citing, has_same_value
 from archlint.files.git import FETCH_ALL
+from archlint.knowledge.languages import is_source_code
+from archlint.phrases import listed
 from archlint.production.blind_spots import OriginsLine, how_to_paste
+from archlint.production.cited_code import ChangedCode
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.citations.change import UnlocatedCitation
+    from archlint.citations.touched import UnlocatedCitation
     from archlint.engine.gate.code.manifests import CitingManifest, CitingManifests
     from archlint.engine.gate.loading.values import Field
     from archlint.manifest.citations import CitedValue, CodeCitation
 
+_MISSING_NAMED = 5
 _REASONS = {
     LostReason.NO_HISTORY: "its origin has no fingerprint, and this clone lacks the commit that wrote it",
     LostReason.NOT_IN_HISTORY: (
@@ -37,6 +43,8 @@ def wrong_new_origins(
     for value in filter(manifests.is_new, head.locator.values):
         fields = fields_citing(value, head.version)
         if fields and value not in confirming and (kind := _mistake_in(value, head)):
+            if _may_be_verified(value, head, manifests):
+                continue
             file = head.locator.file_of(value)
             values = tuple(map(citing_value, fields))
             yield CodeNote(
@@ -44,10 +52,22 @@ def wrong_new_origins(
             )
 
 
+def _may_be_verified(value: CitedValue, head: CitingManifest, manifests: CitingManifests) -> bool:
+    """Return whether a citation that looks wrong as text is right, as when its number comes from a constant."""
+    if any(map(is_source_code, manifests.change.changed)):
+        verification = verification_of(value, head.locator)
+        return verification is not None and verification.holds
+    # A change without source code parses nothing. `--fix` only writes a name after verifying the value.
+    name = value.citation.definition.rpartition(".")[2]
+    return bool(name) and name in head.locator.file_of(value).text
+
+
 def _mistake_in(value: CitedValue, head: CitingManifest) -> CodeNoteKind | None:
     """Return the kind of note that a new citation needs, or None if nothing is known to be wrong with it."""
     written = head.locator.written(value)
     if not isinstance(written, LostReason):
+        if written.is_outdated:
+            return "no-code"
         # A `# from` comment of `archlint import` may cite a computed number, which the code doesn't contain.
         is_import_comment = bool(value.comment_line)
         if not is_import_comment and head.locator.lacks_number(value, written.span):
@@ -56,6 +76,29 @@ def _mistake_in(value: CitedValue, head: CitingManifest) -> CodeNoteKind | None:
     if written is LostReason.UNREADABLE:
         return "unreadable"
     return "no-code" if written in (LostReason.NO_CODE, LostReason.NO_MATCH) else None
+
+
+def missing_code(manifests: CitingManifests, reported: Container[str]) -> Iterator[CodeNote]:
+    """Yield one note for all existing citations whose code is missing, except the places that are `reported`."""
+    if not any(manifests.change.missing(base.locator) for base in manifests.base):
+        return
+    missing = [
+        (value, head)
+        for head in manifests.head.values()
+        if manifests.is_checked(ChangedCode, head.version)
+        for value in manifests.change.missing(head.locator)
+        if value.citation.place not in reported and not manifests.is_new(value) and fields_citing(value, head.version)
+    ]
+    if not missing:
+        return
+    values = tuple(citing_value(field) for value, head in missing for field in fields_citing(value, head.version))
+    places = list(dict.fromkeys(value.citation.place for value, _ in missing))
+    names = {posixpath.basename(head.locator.file_of(value).path) for value, head in missing}
+    is_unrelated = names.isdisjoint(map(posixpath.basename, manifests.change.changed))
+    first, head = missing[0]
+    file = manifests.shown_citation(first, head.locator.file_of(first))
+    detail = listed(places, most=_MISSING_NAMED)
+    yield CodeNote("missing", file, first.citation.first, values, detail, is_unrelated=is_unrelated)
 
 
 def dropped_origins(
@@ -106,10 +149,10 @@ def _usable_new_citation(
     old: Field, new: Field, base: CitingManifest, manifests: CitingManifests
 ) -> CodeCitation | None:
     """Return a citation that the change gives the field, and that points at code."""
-    old_citations = {value.citation for value in base.values_covering(old)}
+    old_citations = {value.citation.unnamed for value in base.values_covering(old)}
     for value in manifests.now_citing(new):
         locator = manifests.head[new.version.name].locator
-        if value.citation not in old_citations and not isinstance(locator.written(value), LostReason):
+        if value.citation.unnamed not in old_citations and locator.is_exact(value):
             return value.citation
     return None
 

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from archlint.citations.change import EditedCitation, UnlocatedCitation
+from archlint.citations.touched import EditedCitation, UnlocatedCitation
 from archlint.engine.findings.code_notes import CodeNote, merged_notes
 from archlint.engine.findings.results import FileVerdict, ReportedFinding
 from archlint.engine.gate.code.cited import report_edits
 from archlint.engine.gate.code.edited import EditedValue, edited_values
 from archlint.engine.gate.code.manifests import CitingManifests
-from archlint.engine.gate.code.origins import dropped_origins, report_unfollowed, wrong_new_origins
+from archlint.engine.gate.code.origins import dropped_origins, missing_code, report_unfollowed, wrong_new_origins
 from archlint.engine.gate.code.uncited import report_new_work
 from archlint.production.cited_code import ChangedCode, UncitedPayment
 
@@ -34,7 +34,8 @@ def _results(manifests: CitingManifests) -> Iterator[_Result]:
     # 1. Follow the citations of the base revision, so that deleting an origin hides nothing.
     affected = {base: list(manifests.change.touched(base.locator)) for base in manifests.base}
     edited: list[EditedValue] = []
-    for base, items in affected.items():
+    for base, touched in affected.items():
+        items = [item for item in touched if not item.still_holds]
         if manifests.is_checked(ChangedCode, base.version):
             edited += edited_values([item for item in items if isinstance(item, EditedCitation)], base, manifests)
             yield from report_unfollowed(
@@ -50,3 +51,5 @@ def _results(manifests: CitingManifests) -> Iterator[_Result]:
             yield from wrong_new_origins(head, manifests, confirming)
         if manifests.is_checked(UncitedPayment, head.version):
             yield from report_new_work(head, manifests, [item for items in affected.values() for item in items])
+    # 4. Name the citations that protect nothing, unless a step above has dealt with them.
+    yield from missing_code(manifests, {item.value.citation.place for items in affected.values() for item in items})

@@ -21,22 +21,28 @@ class CodeTrials:
         self._comparison = comparison
         self._budget = TrialBudget(FOR_CITED_CODE)
 
-    def new_findings(self, rewrites: Sequence[Rewrite]) -> list[ReportedFinding] | None:
+    def new_findings(self, rewrites: Sequence[Rewrite], given: Sequence[Rewrite] = ()) -> list[ReportedFinding] | None:
         """Return the warnings and errors that these edits of the manifest would add, worst first.
 
+        The edits in `given` are made too, but what they add alone doesn't count.
         Return None if the trial can't finish.
         """
         comparison = self._comparison
         report = comparison.after.report
         if not self._budget.spend(report.summary.components):
             return None
-        trial = comparison.sides.after_with(rewrites)
+        trial = comparison.sides.after_with([*given, *rewrites])
         if (
             trial is None
             or trial.report.faults
             or _manifest_errors(trial.report.findings) > _manifest_errors(report.findings)
         ):
             return None
+        if given:
+            control = self.new_findings(given)
+            expected = {finding.fingerprint for finding in control or ()}
+            added = [finding for finding in comparison.new_only_in(trial) if finding.fingerprint not in expected]
+            return None if control is None else added
         if findings := comparison.new_only_in(trial):
             return findings
         # Some safeguards, such as an outbox, block only when an edit weakens them.

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.citations.change import EditedCitation, UnlocatedCitation
 from archlint.citations.citing import path_from_manifest
 from archlint.citations.following import FollowedSpan
 from archlint.citations.new_work import WorkInCode, WorkKind
+from archlint.citations.touched import EditedCitation, UnlocatedCitation
 from archlint.engine.findings.code_notes import CodeNote
 from archlint.engine.gate.deciding.hidden_findings import findings_on
 from archlint.production.cited_code import UncitedPayment
@@ -78,6 +78,12 @@ def _is_already_reported(
             other.kind is WorkKind.UNSAFE_PAYMENT for other in works if other.file is work.file
         )
         return is_unsafe_payment and has_only_unsafe_payments and reported.file.path == work.file.path
+    if reported.verdict and reported.verdict.target:
+        path, line = reported.verdict.target
+        if path == work.file.path and line in work.lines and work.kind not in (WorkKind.RETRY, WorkKind.JOB):
+            return True
+    if reported.still_holds:
+        return False
     edit = reported.followed
     if edit.file.path != work.file.path:
         return False

@@ -28,9 +28,9 @@ def start(timeout_at: str, client: str = CLIENT) -> None:
     ("cited", "change", "expected"),
     [
         ("settings.py:3", ("client.py", ", timeout=CARDS_TIMEOUT", ""), {BLOCKED}),
-        ("settings.py:3", ("client.py", "=CARDS_TIMEOUT", "=CARDS_TIMEOUT * 9"), {"changed"}),
+        ("settings.py:3", ("client.py", "=CARDS_TIMEOUT", "=CARDS_TIMEOUT * 9"), {BLOCKED}),
         ("settings.py:3", ("client.py", "import CARDS_TIMEOUT", "import CARDS_TIMEOUT, URL"), set()),
-        ("settings.py:3", ("client.py", "headers=headers, ", ""), {"changed", BLOCKED}),
+        ("settings.py:3", ("client.py", "headers=headers, ", ""), {BLOCKED}),
         ("settings.py:3", ("settings.py", "= 5", "= 600"), {BLOCKED}),
         ("client.py:6", ("settings.py", "= 5", "= 600"), {BLOCKED}),
         ("client.py:6", ("settings.py", "import os", "import sys"), set()),
@@ -50,7 +50,7 @@ def test_one_of_several_uses_may_be_for_another_call(archlint):
 
 def test_an_edited_use_can_be_confirmed(archlint):
     start("settings.py:3")
-    edit("client.py", "=CARDS_TIMEOUT", "=float(CARDS_TIMEOUT)")
+    edit("client.py", "=CARDS_TIMEOUT", "=scaled(CARDS_TIMEOUT)")
     paste(origin_lines_in(archlint("check", "--new-since", "HEAD").out))
     archlint("check", "--fix")
     assert outcome(archlint) == {"confirmed"}

@@ -49,7 +49,9 @@ EDITS = {
     "the timeout exceeds that of the request": (f"{KEY}        timeout=5,", f"{KEY}        timeout=600,", {BLOCKED}),
     "the decorator stops retrying": ("retries=3", "retries=0", {BLOCKED}),
     "the decorator's number changes harmlessly": ("retries=3", "retries=4", {"replaced"}),
-    "the number becomes a product": (f"{KEY}        timeout=5,", f"{KEY}        timeout=5 * 60,", {"changed"}),
+    "the number becomes a product": (f"{KEY}        timeout=5,", f"{KEY}        timeout=5 * 60,", {BLOCKED}),
+    "the number becomes an equal product": (f"{KEY}        timeout=5,", f"{KEY}        timeout=2.5 * 2,", set()),
+    "the number becomes a setting": (f"{KEY}        timeout=5,", f"{KEY}        timeout=settings.wait,", {"changed"}),
     "the key is computed otherwise": ("key=order.id", "key=make(o)", {"changed"}),
     "the whole call is removed": (f"    stripe.Charge.create{CALL}\n", "    notify(order)\n", {"removed"}),
 }
@@ -302,15 +304,15 @@ def test_a_merge_does_not_name_what_the_other_branch_has(archlint):
     assert outcome(archlint) == set()
 
 
-def test_a_shallow_clone_without_fingerprints_is_incomplete_only_if_a_cited_file_changes(archlint):
-    start()
-    shift()
-    commit({"other.py": "x = 1\n"})
+def test_a_shallow_clone_without_fingerprints_is_incomplete_only_if_an_unverified_file_changes(archlint):
+    start(manifest=MANIFEST.replace("pay.py", "pay.ex"), file="pay.ex")
+    shift("pay.ex")
+    commit({"other.ex": "x = 1\n"})
     enter_shallow_clone()
-    write({"other.py": "x = 2\n"})
+    write({"other.ex": "x = 2\n"})
     assert outcome(archlint) == set()
     assert archlint("check", "--diff").code == 0  # nobody knows which code they mean
-    edit("pay.py", KEY, "")
+    edit("pay.ex", KEY, "")
     assert outcome(archlint) == {UNKNOWN}
     assert archlint(*TEXT).out.splitlines()[-1].startswith("Incomplete")
     assert archlint(*TEXT, "--fail-on-not-judged").code == 1
@@ -369,9 +371,9 @@ def test_code_in_another_encoding(archlint, encoding):
 
 
 def test_a_file_that_was_committed_after_its_citation_is_incomplete_until_it_is_confirmed(archlint):
-    commit({"archlint.yaml": MANIFEST})
-    commit({"pay.py": PAY})
-    edit("pay.py", "amount", "sum")
+    commit({"archlint.yaml": MANIFEST.replace("pay.py", "pay.ex")})  # a language that is only compared as text
+    commit({"pay.ex": PAY})
+    edit("pay.ex", "amount", "sum")
     assert outcome(archlint) == {UNKNOWN}
     paste(origin_lines_in(archlint(*TEXT).out))
     archlint("check", "--fix")
@@ -524,7 +526,7 @@ def test_a_citation_cannot_leave_the_repository(archlint, path, monkeypatch):
     commit({})
     assert stale(archlint) == [("unreadable", "timeout")]
     archlint("check", "--fix")
-    assert Path("archlint.yaml").read_text().count("(code ") == 3
+    assert len(re.findall(r":\d+ \((?:in|code) ", Path("archlint.yaml").read_text())) == 3
 
 
 @pytest.mark.parametrize(
