@@ -37,6 +37,9 @@ from archlint.manifest.citations import CitedValue
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import value_at
 
+_FEW_FILES = 20
+"""In a larger change, a file is only parsed if it is linked to cited code, or gains one of its lines."""
+
 
 class CodeChange:
     """The code before and after a change. Without git, citations are taken to be written for the base."""
@@ -113,17 +116,25 @@ class CodeChange:
         if not paths or file.path in self._unreadable_in_base or not claims_of(value, base.data):
             return frozenset()
         name = value.citation.definition.rpartition(".")[2]
-        may_have_moved = file.problem or name not in file.text or self._has_lost_lines(file)
+        may_have_moved = file.problem or name not in file.text
         if may_have_moved or (file.path not in paths and self._may_touch(file, value, base)):
             return frozenset(paths)
         own = {file, self.after(file.path)} if file.path in paths else {file}
         others = (side(path) for path in paths for side in (self.before, self.after))
         pairs = product(own, others)
-        return frozenset(other.path for mine, other in pairs if may_refer_to(mine, other) or may_refer_to(other, mine))
+        linked = (other.path for mine, other in pairs if may_refer_to(mine, other) or may_refer_to(other, mine))
+        return frozenset((*linked, *self._possible_destinations(file, paths)))
 
-    def _has_lost_lines(self, file: CodeFile) -> bool:
-        """Return whether the change edits or deletes lines of a file, which may then be in any other."""
-        return file in self._edited and not file.distinct_lines <= self.after(file.path).distinct_lines
+    def _possible_destinations(self, file: CodeFile, paths: Sequence[str]) -> Sequence[str]:
+        """Return the paths that the change may move code of this file to."""
+        departed = file.distinct_lines - self.after(file.path).distinct_lines if file in self._edited else set()
+        if not departed:
+            return ()
+        if len(paths) <= _FEW_FILES:
+            return paths
+        return [
+            path for path in paths if departed & (self.after(path).distinct_lines - self.before(path).distinct_lines)
+        ]
 
     def _text_edits(self, value: CitedValue, base: Locator, follower: Follower) -> Iterator[Touched]:
         """Yield what comparing the text shows, which is the fallback for values that aren't verified."""

@@ -89,4 +89,6 @@ def plain_home(value: CitedValue, locator: Locator, code: Codebase) -> CitedHome
         is_typical = not citation.definition and has_sign(span.signature, signs_of(value.paths[0]))
         if span.fingerprint == citation.fingerprint or (is_typical and not citation.fingerprint):
             return CitedHome(homes[0], span.lines)
-    return CitedHome(homes[0], span.lines if span else range(0)) if is_named and not citation.fingerprint else None
+    if not is_named or citation.fingerprint:
+        return None
+    return CitedHome(homes[0], span.lines if span else range(0))

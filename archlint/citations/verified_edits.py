@@ -76,11 +76,12 @@ class CitationChange:
         found = finder.found
         for query in (*found.queries, *found.rivals):
             outcome = self._verifier.compare(query)
-            if outcome is None:
+            is_weak_guess = found.is_guess and not _may_block_on_a_guess(finder)
+            if outcome is None or (is_weak_guess and outcome.standing is not Standing.BROKEN):
                 continue
             if outcome.standing is not Standing.HOLDS and [query] != found.queries:
                 outcome = replace(outcome, standing=Standing.UNKNOWN, happening=Happening.AMBIGUOUS)
-            elif outcome.standing is Standing.BROKEN and found.is_guess and not _may_block_on_a_guess(finder):
+            elif is_weak_guess:
                 outcome = replace(outcome, standing=Standing.UNKNOWN)
             verdict = verdict_of(outcome, finder.claim, self._after, self._before)
             yield _edit_with(verdict, self._value, self._span_of(query), self._follower)

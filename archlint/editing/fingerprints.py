@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from archlint.citations.audit import Audit, AuditedCitation, audited_citations
 from archlint.citations.citing import citation_for, path_from_manifest
+from archlint.citations.claims import claims_of
 from archlint.citations.following import FollowedSpan
 from archlint.citations.locating import Locator
 from archlint.citations.numbers import shows
@@ -53,13 +54,16 @@ def _completed(audited: AuditedCitation, locator: Locator) -> CodeCitation:
     if verification and (verification.fault or verification.has_changed):
         return value.citation
     if verification is None or verification.span is None or not verification.holds:
-        return _with_fingerprint(audited, locator)
+        is_newly_unverifiable = verification is None and value.citation.definition and claims_of(value, locator.data)
+        return value.citation if is_newly_unverifiable else _with_fingerprint(audited, locator)
     from archlint.citations.verification import name_for
 
     name, is_enough = name_for(value, locator)
     # An existing fingerprint stays, because it may confirm a change that the gate hasn't seen yet.
     citation = value.citation if is_enough else _with_fingerprint(audited, locator)
     if locator.file_of(value).problem or (is_enough and name.path != locator.file_of(value).path):
+        if not locator.has_history(value):  # a new place would confirm whatever changed along with the move
+            return value.citation
         file = path_from_manifest(name.path, locator)
         line = verification.span.lines.start + 1
         citation = replace(citation, file=file, first=line, last=line)

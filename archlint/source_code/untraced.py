@@ -9,6 +9,7 @@ from archlint.source_code.entries import counterpart
 from archlint.source_code.readers.outcomes import CodeReading, EditOutcome, Happening, Standing
 from archlint.source_code.syntax.differences import CodeDifference
 from archlint.source_code.syntax.modules import CodeDefinition
+from archlint.source_code.tracing.terms import NOTHING
 from archlint.source_code.tracing.trace import CodeTrace
 from archlint.source_code.vocabulary import has_word, plain
 
@@ -31,7 +32,20 @@ def with_untraced_edits(
     if outcome.standing is Standing.HOLDS and overrides:
         lines = [(overrides[0].module.path, line) for line in overrides[0].lines]
         return replace(outcome, standing=Standing.UNKNOWN, happening=Happening.OVERRIDDEN, lines=lines)
+    if outcome.standing is Standing.HOLDS and _imports_another_helper(reading, head):
+        return replace(outcome, standing=Standing.UNKNOWN, happening=Happening.OVERRIDDEN)
     return outcome
+
+
+def _imports_another_helper(reading: CodeReading, head: CodeTrace) -> bool:
+    """Return whether an unknown function that the value depends on now comes from another module."""
+
+    def source_of(name: str, trace: CodeTrace) -> str:
+        imported = trace.entry.module.imports.get(name)
+        return imported.path.rpartition("/")[2].removeprefix("node:") if imported else ""
+
+    names = (term.name for term in reading.terms if term.kind == "call" and term.receiver is NOTHING)
+    return any(len({source_of(name, reading.trace), source_of(name, head)} - {""}) > 1 for name in names)
 
 
 def _gains_signs(edited: CodeDefinition, reading: CodeReading, difference: CodeDifference) -> bool:

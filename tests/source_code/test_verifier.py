@@ -79,6 +79,31 @@ def test_a_path_that_only_unseen_callers_take_counts():
     assert outcome_of("a.py", code, 2, READERS["key"], "=order", "=None if rush else order").standing is Standing.BROKEN
 
 
+def test_a_timeout_may_wrap_its_call_in_either_way():
+    block = "async with asyncio.timeout(5):\n        await feed.status(id)"
+    call = "await asyncio.wait_for(feed.status(id), timeout=5)"
+    for old, new, standing in [
+        (block, call, Standing.HOLDS),
+        (block, "await feed.status(id)", Standing.BROKEN),
+        (call, "await feed.status(id)", Standing.BROKEN),
+    ]:
+        assert (
+            outcome_of("a.py", f"async def f(id):\n    {old}\n", 2, timeout_readers(5), old, new).standing is standing
+        )
+
+
+@pytest.mark.parametrize(
+    ("body", "old", "new", "standing"),
+    [
+        ("with Client(timeout=5) as client: client.get(u)", "client.get", "httpx.get", Standing.BROKEN),
+        ("smtp = SMTP(h, timeout=5); smtp.sendmail(m)", ", timeout=5)", "); smtp.timeout = 5", Standing.UNKNOWN),
+        ("smtp = SMTP(h); smtp.timeout = 5; smtp.sendmail(m)", "(h)", "(h, timeout=1)", Standing.UNKNOWN),
+    ],
+)
+def test_the_timeout_of_a_client(body, old, new, standing):
+    assert outcome_of("a.py", f"def f():\n    {body}\n", 2, timeout_readers(5), old, new).standing is standing
+
+
 LOCKED = """\
 def pay(id):
     order = Order.objects.select_for_update().get(id=id)

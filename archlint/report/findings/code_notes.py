@@ -23,7 +23,7 @@ _NEW_WORK = {
 _CHANGE_TEMPLATES = {
     "changed": "Code changed: {place}, the origin of {values}.{happening} Check the value ({declared_at}).",
     "replaced": "Code changed: {place}, the origin of {values}, changes from {before} to {after}. "
-    "Update {declared_at}.",
+    "The manifest has the old value ({declared_at}).",
     "removed": "Code removed: {place}, the origin of {values}.{happening} "
     "Update {declared_at}, or cite the code's new place.",
     "unreadable": "Code not read: {file} {detail}, so the origin of {values} can't be followed ({declared_at}).",

@@ -50,9 +50,18 @@ class PassedValue:
 def values_reaching(step: Step, trace: CodeTrace) -> list[PassedValue]:
     """Return the values that reach a step. A later one overrides an earlier one of the same name."""
     search = _Search(step, trace)
-    wrappers = (scope for scope in step.term.scopes if scope.kind in CALLS)
+    wrappers = filter(_applies_inside, step.term.scopes)
     values = [passed for term in (*wrappers, step.term) for passed in search.values_in(term, True)]
     return [passed for passed in values if not trace.conditions.implies(step.condition, -passed.condition)]
+
+
+def _applies_inside(scope: Term) -> bool:
+    """Return whether a wrapper's values apply to all calls in it. Those of `with Client(...)` only apply to its own."""
+    if scope.kind not in CALLS:
+        return False
+    if "timeout" in words_in(scope.name) or any(argument.kind == "function" for argument in scope.arguments):
+        return True
+    return not is_building(scope) and not is_sending(scope)
 
 
 def calls_reached(trace: CodeTrace, is_wanted: Callable[[PassedValue], bool]) -> list[tuple[Step, list[PassedValue]]]:
@@ -101,7 +110,9 @@ def in_effect(values: Sequence[PassedValue], step: Step, trace: CodeTrace) -> li
 def chain_end(step: Step, trace: CodeTrace) -> Step:
     """Return the last step of the call chain that a step is in, because a fluent request is set up after its verb."""
     for later in trace.steps[step.order + 1 :]:
-        if later.term.receiver is step.term and step.term not in trace.variables:
+        is_next = later.term.receiver is step.term and step.term not in trace.variables
+        is_pending = step.term in later.term.arguments and step.term not in trace.awaited
+        if is_next or (is_pending and is_named("takes a timeout", later.term.name)):
             step = later
     return step
 
@@ -195,7 +206,7 @@ class _Search:
         if is_cleared or (change.term.kind == "pair" and change.term.label):
             replaced = labels if is_cleared else (*labels, change.term.label)
             values = [
-                self._nested([old], (), -change.condition)[0] if old.labels[: len(replaced)] == replaced else old
+                self._nested([old], (), -change.condition)[0] if old.labels[:-1][: len(replaced)] == replaced else old
                 for old in values
             ]
         # In `setTimeout(() => controller.abort(), 5000)`, the controller gets the timer's values.
@@ -230,6 +241,8 @@ def _passes_options(member: Term) -> bool:
 
 def _is_detour(term: Term) -> bool:
     """Return whether a term may drop the values that go into it, as a filter or an unknown helper may."""
+    if term.kind == "carried":  # a later attempt may use another object
+        return True
     if term.kind not in ("call", "member") or _is_setter(term) or is_building(term):
         return False
     return term.receiver.kind == "collection" or term.receiver in (NOTHING, SELF)

@@ -5,7 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from archlint.source_code.readers.checks import DuplicateCheck
-from archlint.source_code.readers.markers import commits, is_claim, is_failure, markers_of, may_write, meaning_of
+from archlint.source_code.readers.markers import (
+    commits,
+    is_claim,
+    is_failure,
+    markers_of,
+    may_write,
+    meaning_of,
+    store_of,
+)
 from archlint.source_code.readers.matching import TracePair, terms_in
 from archlint.source_code.readers.outcomes import Happening, Standing
 from archlint.source_code.readers.stability import changing_terms
@@ -31,7 +39,8 @@ def marker_faults(check: DuplicateCheck, pair: TracePair) -> Iterator[MarkerFaul
                 yield Standing.BROKEN, Happening.MARKER_CLEARED, [new.term]
             else:
                 yield Standing.UNKNOWN, Happening.MARKER, [new.term]
-    for step in markers_of(check.lookups, pair.head):
+    with_same_key = (step for step in pair.added if _clears(step) and _keys(step, check))
+    for step in (*markers_of(check.lookups, pair.head), *with_same_key):
         if step in pair.added and write and _is_cleared_after(write, step, check, pair.head):
             yield Standing.BROKEN, Happening.MARKER_CLEARED, [step.term]
         elif step in pair.added and (_keys(step, check) or step.term.kind == "pair" or _clears(step)):
@@ -127,7 +136,8 @@ def _is_cleared_after(write: Step, step: Step, check: DuplicateCheck, head: Code
     """Return whether a step deletes the marker even if the write succeeds."""
     is_for_errors = any(scope.name == "catch" for scope in step.term.scopes)
     is_always = head.conditions.implies(write.condition, step.condition) and not is_for_errors
-    return _clears(step) and bool(_keys(step, check)) and is_always
+    is_same_store = any(store_of(step.term) == store_of(query.term) for query in check.queries)
+    return _clears(step) and bool(_keys(step, check)) and is_same_store and is_always
 
 
 def _timing(marker: Step, write: Step, trace: CodeTrace) -> tuple[bool, bool, bool]:

@@ -115,6 +115,8 @@ def may_write(step: Step) -> bool:
         return True
     if call.name in ("fetch", "New") and is_sending(call) and (call.name == "New" or call.receiver is NOTHING):
         return True
+    if step.is_statement and call.arguments and has_verb("loads", call.name):
+        return True  # `loadFunds(...)` is no read, because its result isn't used
     if has_verb("reads", call.name) or call.name.endswith("?"):
         return False
     return step.is_statement or (bool(call.arguments) and not is_building(call))

@@ -185,12 +185,17 @@ class NumberReading:
             return self._compare_bound(head)
         pair = paired(self.trace, head)
         step = pair.replacement(self._step, lambda new: bool(self._rivals(new, head)))
-        if step is None and any(self._step.term in other.term.scopes for other in self.trace.steps):
-            inner = (pair.successor(other) for other in self.trace.steps if self._step.term in other.term.scopes)
-            step = next(filter(None, inner), None)  # a wrapper is gone, but what it limited may remain
+        if step is None:  # a wrapper is gone, but what it limited may remain
+            inner = (other for other in self.trace.steps if self._wraps(other))
+            step = next(filter(None, map(pair.successor, inner)), None)
         if step is None:
             return EditOutcome(Standing.UNKNOWN, Happening.CALL_GONE, terms=[new.term for new in pair.added])
         return pair.compare_calls(self._step, step, lambda new: self._compare_step(new, pair))
+
+    def _wraps(self, other: Step) -> bool:
+        wrapper = self._step.term
+        is_given = is_named("takes a timeout", wrapper.name) and other.term in wrapper.arguments[:1]
+        return (is_given and not quantity_of(other.term)) or wrapper in other.term.scopes
 
     def _compare_bound(self, head: CodeTrace) -> EditOutcome:
         old = [step for step, passed in bounds_in(self.trace) if passed.labels == self._passed.labels]
@@ -218,13 +223,25 @@ class NumberReading:
         worst = worst_of(outcomes)
         # It isn't known which of two different settings wins.
         is_split = any(outcome.standing is not worst.standing for outcome in outcomes)
-        return replace(worst, standing=Standing.UNKNOWN, happening=Happening.NUMBER_MOVED) if is_split else worst
+        if is_split or (worst.standing is Standing.BROKEN and self._has_new_setter(pair)):
+            return replace(worst, standing=Standing.UNKNOWN, happening=Happening.NUMBER_MOVED)
+        return worst
+
+    def _has_new_setter(self, pair: TracePair) -> bool:
+        """Return whether the head passes this number to a new statement, such as `socket.settimeout(5)`."""
+        calls = (
+            step.term for step in pair.added if step.is_statement and not has_word("partial timeout", step.term.name)
+        )
+        setters = (call for call in calls if any(sign in plain(call.name) for sign in self.signs))
+        return any(quantity_of(argument) == self._quantity for call in setters for argument in call.arguments)
 
     def _without_number(self, step: Step, pair: TracePair) -> EditOutcome:
         old_names = {passed.name for passed in values_reaching(self._step, self.trace)}
-        for passed in values_reaching(step, pair.head):
+        waiting = (new for new in pair.added if step.term in new.term.walk())  # as `future.get(5, SECONDS)` is
+        for passed in (passed for new in (step, *waiting) for passed in values_reaching(new, pair.head)):
             is_elsewhere = is_in_payload(passed) or part_bounded(passed) or is_operand(passed, pair.head)
-            if passed.name not in old_names and not is_elsewhere and quantity_of(passed.value) == self._quantity:
+            is_new = passed.name not in old_names or passed.name == self._passed.name
+            if is_new and not is_elsewhere and quantity_of(passed.value) == self._quantity:
                 return EditOutcome(Standing.UNKNOWN, Happening.NUMBER_MOVED, passed.holder.place, [passed.holder.place])
         return pair.without_value(step, self.signs, Happening.NO_NUMBER)
 

@@ -132,7 +132,7 @@ class SentKey:
                 return fault if is_certain else self._outcome(Standing.UNKNOWN, fault.happening)
         generated = {term for key in self._keys for term, _ in changing_terms(key, self.trace)}
         calls = (term for term in self.terms if term.kind == "call" and term not in generated)
-        is_unresolved = any(not is_computing(call) for call in calls)
+        is_unresolved = bool(self._passed.detours) or any(not is_computing(call) for call in calls)
         is_constant = all(key.kind in LITERALS for key in self._keys)
         is_known = self.is_sent and not is_unresolved and not is_constant
         return self._outcome(Standing.HOLDS if is_known else Standing.UNKNOWN)

@@ -135,7 +135,8 @@ def _in_own_file(use: NameUse, module: ParsedModule) -> list[CodeDefinition]:
         return [found for found in definitions if _is_on_instance(use, found)]
     members = [found for found in definitions if found.owner and found.owner == use.owner]
     if use.qualifier:
-        return members or [found for found in definitions if found.owner in module.bases.get(use.owner, ())]
+        # Outside a class, `this` is the exported object.
+        return members or [found for found in definitions if found.owner in module.bases.get(use.owner, [use.owner])]
     if not _is_global(module):
         return members or definitions
     # The body of a Python class sees its own constants.

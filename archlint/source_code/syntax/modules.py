@@ -167,9 +167,19 @@ class ParsedModule:
         elif "=" in text:
             parts = self.lowering.parts(raw)
             target = text_of(field_of(raw, "left", "name", "property") or parts[0])
+            if target == "module.exports" and self.lowering.role(parts[-1]) == "collection":
+                yield from self._exported_members(parts[-1])
+                return
             name = re.fullmatch(r"(?:[$#]|(?:module\.)?exports\.)?(\w+)", target)
             is_function = self.lowering.role(parts[-1]) in ("function", "computed")
             yield CodeDefinition(self, raw, owner, name[1] if name else "", is_function=is_function)
+
+    def _exported_members(self, literal: Node) -> Iterator[CodeDefinition]:
+        for member in self.lowering.parts(literal):
+            name = last_name(field_of(member, "key", "name"))
+            value = field_of(member, "value") or member
+            if name and text_of(value) != name:
+                yield CodeDefinition(self, member, "", name, is_function=self.lowering.role(value) == "function")
 
     def _add_import(self, raw: Node) -> None:
         if package := field_of(raw, "path"):  # Go imports a whole folder

@@ -56,9 +56,8 @@ def _report(
     if first.confirmation or first.implied is None:
         yield _note(group, manifests)
         return
-    findings = trials.new_findings(
-        [rewrite for value in group if value.implied for rewrite in value.implied.rewrites], first.implied.given
-    )
+    rewrites = [rewrite for value in group if value.implied for rewrite in value.implied.rewrites]
+    findings = trials.new_findings(rewrites, first.implied.given)
     if findings:
         yield from _findings(group, findings[0], manifests)
     else:

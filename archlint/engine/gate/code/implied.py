@@ -63,7 +63,8 @@ def implied_by(touched: EditedCitation, old: Field, new: Field) -> ImpliedValues
 def _implied_by_verdict(verdict: CodeVerdict, cited_path: Path, cited: Field) -> ImpliedValues | None:
     """Return the worst value or the new number of a verified value that is now broken."""
     # The verdict may be about a value inside the cited field, or about the safeguard around it.
-    path = (*cited.path, *verdict.path[len(cited_path) :])[: len(cited.path) + len(verdict.path) - len(cited_path)]
+    is_around = len(verdict.path) < len(cited_path)
+    path = cited.path[:-1] if is_around else (*cited.path, *verdict.path[len(cited_path) :])
     if not verdict.is_broken or value_at(cited.version.merged, path) is ABSENT:
         return None
     field = field_at(cited.version, path)

@@ -211,10 +211,44 @@ def test_unknown_code_needs_a_review_and_its_text_can_still_block(archlint, monk
     if cause == "budget":
         monkeypatch.setattr(control_flow, "MAX_STEPS", 5)
     edit("pay.py", "order.total", "order.sum" if cause == "budget" else "order.total ?? 0")
+    archlint("check", "--fix")
     assert outcome(archlint) == {"changed"}
     assert counts(archlint) == {"watched": 4}
     edit("pay.py", KEY, "")
     assert BLOCKED in outcome(archlint)
+
+
+def test_an_unresolved_helper_is_only_watched(archlint):
+    start(
+        archlint,
+        CODE.replace("import stripe", "from vendor import key_of").replace('f"pay-{order.id}"', "key_of(order)"),
+    )
+    assert counts(archlint) == {"verified": 3, "watched": 1}
+    edit("pay.py", "order.total", "order.sum")
+    assert outcome(archlint) == set()
+    edit("pay.py", "vendor", "other")
+    assert outcome(archlint) == {"changed"}
+    edit("pay.py", "key_of(order)", "None")
+    assert outcome(archlint) == {BLOCKED}
+
+
+@pytest.mark.parametrize("route", ["calls[cards]", "calls[cards].idempotency.key"])
+def test_citing_a_whole_call_or_a_detail_verifies_the_key(archlint, route):
+    start(archlint, manifest=MANIFEST.replace("calls[cards].idempotency: read pay.py:11", f"{route}: read pay.py:9"))
+    edit("pay.py", "{order.id}", "{order.id}-{time.time()}")
+    assert outcome(archlint) == {BLOCKED}
+    assert "key now includes the current time" in archlint(*TEXT).out
+
+
+@pytest.mark.parametrize("retries", ["{attempts: 2, backoff: exponential, jitter: full}", "{attempts: 2}", "1"])
+def test_the_pasted_line_updates_the_attempts_of_a_call(archlint, retries):
+    manifest = re.sub(r"retries: \{.*?\}", f"retries: {retries}", MANIFEST)
+    code = CODE.replace("timeout=5", "max_network_retries=1")
+    start(archlint, code, manifest.replace("calls[cards].timeout", "calls[cards].retries"))
+    edit("pay.py", "network_retries=1", "network_retries=2")
+    paste(re.findall(r"paste\s+`([^`]+)`", archlint(*TEXT).out)[:1])
+    archlint("check", "--fix")
+    assert (outcome(archlint), counts(archlint)) == (set(), {"verified": 4})
 
 
 def test_the_input_of_a_key_in_another_language_is_watched(archlint):
