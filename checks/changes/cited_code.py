@@ -84,7 +84,7 @@ def cited_code_changed(code: ChangedCode) -> Iterator[FileFinding]:
     summary = f"the code for {values} {edit}"
     problem = f"The code for {values} {edit}, but the manifest still declares {old_value}"
     if code.happening:
-        summary = f"{code.happening}, which breaks {values}"
+        summary = code.happening
         problem = f"{code.happening.capitalize()}, but the manifest still declares {values}"
     yield FileFinding(
         at=code.at,
