@@ -14,7 +14,7 @@ FILES = {
     "gunicorn.conf.py": "workers = 3\n",
     "app.py": "TIMEOUT = 30\nWORKERS = 3\n",
 }
-FINGERPRINT = re.compile(r" \(code \w+\)")
+FINGERPRINT = re.compile(r" \((?:code|in) \w+\)")
 MANIFEST = "archlint: 1\nfrom: auto\nsystem: {name: shop}\nservices:\n  web:\n    tier: critical\n    %s\n"
 
 

@@ -18,8 +18,8 @@ if TYPE_CHECKING:
 
 pytestmark = pytest.mark.tier("ci")
 
-SIZE_LIMIT = 27_000_000
-"""Bytes of all dependencies. It stops a heavy one. The grammar of Ruby alone has 2.3 MB."""
+SIZE_LIMIT = 40_000_000
+"""Bytes of all dependencies. It stops a heavy one. The grammars that verify cited code have 15 MB."""
 MANUAL_PAGE = f"archlint-{VERSION}.data/data/share/man/man1/archlint.1"  # not installed among the packages
 FOLDERS = {"archlint": "archlint", "checks": "archlint/checks", "schemas": "archlint/schemas"}
 

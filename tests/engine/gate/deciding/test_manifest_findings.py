@@ -413,7 +413,7 @@ def test_an_ignore_that_was_never_used_is_still_a_warning(gate):
 @pytest.mark.tier("ci")
 def test_a_new_protection_whose_source_is_unchanged_is_named(archlint):
     before = UNSAFE.replace(
-        "    replicas: 4\n", '    replicas: 4\n    origins: {"calls[cards].idempotency": read app/pay.py:7}\n'
+        "    replicas: 4\n", '    replicas: 4\n    origins: {"calls[cards].idempotency": read app/pay.py:1}\n'
     )
     write({"app/pay.py": "charge()\n"})
     change(("idempotency: none", "idempotency: {key: order_id}"), before=before)

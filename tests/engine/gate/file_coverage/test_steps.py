@@ -326,11 +326,11 @@ def test_a_partial_clone(incomplete, assert_passes, monkeypatch):
 
 @follows("origins.report_unfollowed")
 def test_a_citation_in_a_shallow_clone(incomplete, assert_passes, monkeypatch):
-    web = "services:\n  web:\n    replicas: 3\n    origins: {replicas: 'read web.py:1'}\n"
-    commit({"archlint.yaml": MANIFEST + web, "web.py": "replicas = 3\n\n\ncolour = 1\n"})
+    web = "services:\n  web:\n    replicas: 3\n    origins: {replicas: 'read web.toml:1'}\n"
+    commit({"archlint.yaml": MANIFEST + web, "web.toml": "replicas = 3\n\n\ncolour = 1\n"})
     commit({"README.md": "Shop\n"})
     enter_clone(monkeypatch, "--depth=1")
-    edit("web.py", "colour = 1", "colour = 2")
+    edit("web.toml", "colour = 1", "colour = 2")
     incomplete(step="git fetch --unshallow")
     git("fetch", "--unshallow")
     assert_passes(*SINCE)
