@@ -55,6 +55,10 @@ class CodeChange:
         self._revision = revision
         self._commits = Commits(revision.repository) if revision else None
 
+    @cached_property
+    def edits_source_code(self) -> bool:
+        return any(map(is_source_code, self.changed))
+
     def base_citations(self, manifest: Document) -> Locator:
         """Return the citations in a manifest of the base revision."""
         tips = [self._revision.commit] if self._revision else []
@@ -115,8 +119,7 @@ class CodeChange:
         paths = [path for path in paths if path == file.path or path in base.served]
         if not paths or file.path in self._unreadable_in_base or not claims_of(value, base.data):
             return frozenset()
-        name = value.citation.definition.rpartition(".")[2]
-        may_have_moved = file.problem or name not in file.text
+        may_have_moved = file.problem or value.citation.short_name not in file.text
         if may_have_moved or (file.path not in paths and self._may_touch(file, value, base)):
             return frozenset(paths)
         own = {file, self.after(file.path)} if file.path in paths else {file}
@@ -159,7 +162,7 @@ class CodeChange:
 
     def missing(self, locator: Locator) -> list[CitedValue]:
         """Return the citations whose code is missing, if the change edits source code."""
-        if not any(map(is_source_code, self.changed)):
+        if not self.edits_source_code:
             return []
         return [value for value in locator.values if is_missing(value, locator)]
 

@@ -168,10 +168,11 @@ class ClaimFinder:
     def _at(self, span: CodeSpan, verifier: Verifier) -> CodeQuery | None:
         """Return the query for the cited lines, unless they have no value or the named definition has another."""
         query = self.query_for(span)
-        places = {reading.place for reading in verifier.read(query)}
+        readings = verifier.read(query)
+        places = {reading.place for reading in readings}
         is_pinned = span.fingerprint == self._value.citation.fingerprint
         named = self.named_in(span.file.path, verifier) if self.claim.is_main and not is_pinned else []
-        is_clear = bool(places) and all(reading.clarity for reading in verifier.read(query))
+        is_clear = bool(places) and all(reading.clarity for reading in readings)
         if is_clear and any(span.lines.start in found.lines for found in named):
             return query
         # In a copy or after a squash, the line number may be older than the history.

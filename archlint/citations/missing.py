@@ -45,14 +45,14 @@ def _is_text_gone(value: CitedValue, locator: Locator) -> bool:
             return False
     located = locator.locate(value)
     if located in (LostReason.NO_HISTORY, LostReason.NOT_IN_HISTORY):
-        return value.citation.definition.rpartition(".")[2] not in file.text
+        return value.citation.short_name not in file.text
     return isinstance(located, LostReason) or located.new is None
 
 
 def _may_have_left_its_definition(value: CitedValue, locator: Locator) -> bool:
     """Return whether the definition that a citation names is in an edited file, and lacks the value's typical names."""
     file = locator.file_of(value)
-    name = value.citation.definition.rpartition(".")[2]
+    name = value.citation.short_name
     if not name or value.citation.fingerprint or file.path not in locator.timeline.changed_since(""):
         return False
     claims = (claim for claim in claims_of(value, locator.data) if claim.is_main and claim.kind != "guard")

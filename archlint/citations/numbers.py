@@ -10,6 +10,7 @@ from collections.abc import Iterator, Sequence
 from archlint.citations.signs import arguments_with, signs_of
 from archlint.citations.source_files import CLOSING
 from archlint.citations.spans import CodeSpan
+from archlint.knowledge.languages import TIME_SCALES
 from archlint.knowledge.words import word_list
 from archlint.manifest.grammar import DURATIONS
 from archlint.manifest.text.problems import Path
@@ -17,8 +18,6 @@ from archlint.manifest.text.tree import leaves
 from archlint.records import NamedTuple, dataclass
 
 _NUMBER = re.compile(r"([0-9][0-9_]{0,18}(?:\.[0-9]{1,9})?)([A-Za-z%/]*)")
-_TIME_SCALES = (1, 1e-3, 60, 3600, 86_400)
-"""The units that a bare number in code may have, in seconds."""
 COUNTS_FIRST_ATTEMPT = ("attempts", "max_deliveries", "retries")
 """3 retries in code are 4 of these."""
 _CRON = re.compile(r"\*[ ,/]+[*?]|\*/\d")
@@ -112,7 +111,7 @@ def _conversion(literal: _Literal, declared: DeclaredNumber) -> tuple[float, int
     """Return the factor and offset that turn a number in code into the declared one, or None if there are none."""
     conversions: list[tuple[float, int]] = [(1, 0)]
     if declared.unit in DURATIONS:
-        scales = [DURATIONS[literal.unit]] if literal.unit in DURATIONS else _TIME_SCALES
+        scales = [DURATIONS[literal.unit]] if literal.unit in DURATIONS else TIME_SCALES
         conversions = [(scale / DURATIONS[declared.unit], 0) for scale in scales]
     elif declared.path[-1] in COUNTS_FIRST_ATTEMPT:
         # 3 retries in code may be declared as 4 attempts.

@@ -43,6 +43,11 @@ class CodeCitation:
         return f"{self.file}:{lines}"
 
     @property
+    def short_name(self) -> str:
+        """Return the definition's name without its class."""
+        return self.definition.rpartition(".")[2]
+
+    @property
     def unnamed(self) -> CodeCitation:
         """Return the citation without its definition. `--fix` adds that, so it confirms nothing."""
         return CodeCitation(self.file, self.first, self.last, self.fingerprint)

@@ -8,7 +8,6 @@ from functools import cached_property
 from archlint.source_code.readers.markers import (
     commits,
     is_claim,
-    is_error,
     is_failure,
     lookup_terms,
     markers_of,
@@ -16,7 +15,7 @@ from archlint.source_code.readers.markers import (
     meaning_of,
 )
 from archlint.source_code.tracing.terms import SETUP, Term
-from archlint.source_code.tracing.trace import CodeTrace, Step
+from archlint.source_code.tracing.trace import CodeTrace, Step, is_error
 from archlint.source_code.vocabulary import has_verb, has_word
 
 _MAX_TESTS = 8

@@ -8,7 +8,6 @@ from archlint.source_code.readers.checks import DuplicateCheck, possible_results
 from archlint.source_code.readers.marker_edits import marker_faults
 from archlint.source_code.readers.markers import (
     is_claim,
-    is_error,
     is_failure,
     locks_row,
     lookup_terms,
@@ -20,7 +19,7 @@ from archlint.source_code.readers.matching import TracePair, terms_in
 from archlint.source_code.readers.outcomes import EditOutcome, Happening, Standing, worst_of
 from archlint.source_code.readers.stability import changing_terms
 from archlint.source_code.tracing.terms import CALLS, SETUP, Term
-from archlint.source_code.tracing.trace import CodeTrace, Step
+from archlint.source_code.tracing.trace import CodeTrace, Step, is_error
 from archlint.source_code.vocabulary import has_part, has_verb, has_word, words_in
 
 

@@ -11,7 +11,7 @@ from itertools import takewhile
 from archlint.source_code.readers.quantities import quantity_of
 from archlint.source_code.tracing.calls import is_building, is_computing, is_sending
 from archlint.source_code.tracing.terms import CALLS, NOTHING, SELF, SETUP, Term
-from archlint.source_code.tracing.trace import CodeTrace, Step
+from archlint.source_code.tracing.trace import CodeTrace, Step, is_error
 from archlint.source_code.vocabulary import has_part, has_verb, has_word, is_named, plain, words_in
 
 _TABLE = re.compile(r"\b(?:from|into|update)\s+[\"`]?([\w.]+)", re.IGNORECASE)
@@ -49,10 +49,6 @@ def meaning_of(term: Term) -> int:
         parts = [part for part in parts if part.label != "defaults" and (part not in stored or part.kind == "pair")]
     stand_ins = (Term("pair" if part.kind == "pair" else "text", str(meaning_of(part))) for part in parts)
     return Term(term.kind, " ".join(term.name.split()), stand_ins).spelling
-
-
-def is_error(term: Term, trace: CodeTrace) -> bool:
-    return any(is_named("error", name) for name, _ in trace.variables.get(term, ()))
 
 
 def is_failure(test: Term, trace: CodeTrace) -> bool:

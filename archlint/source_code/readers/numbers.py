@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Container, Sequence
 
+from archlint.knowledge.languages import TIME_SCALES
 from archlint.records import dataclass, replace
 from archlint.source_code.readers.arguments import PassedValue, calls_reached, chain_end, in_effect, values_reaching
 from archlint.source_code.readers.matching import TracePair, paired, terms_in
@@ -27,8 +28,6 @@ from archlint.source_code.tracing.calls import is_sending
 from archlint.source_code.tracing.terms import CodeLine, Term
 from archlint.source_code.tracing.trace import CodeTrace, Step
 from archlint.source_code.vocabulary import has_word, is_named, plain, time_units, words_in
-
-_TIME_SCALES = (1, 1e-3, 60, 3600, 86_400)
 
 
 @dataclass(frozen=True, slots=True)
@@ -101,7 +100,7 @@ class NumberReader:
             return None
         conversions = [self.typical_conversion(passed, trace)]
         if self.is_duration and time_units().keys().isdisjoint(words_in(passed.labels[-1])):
-            conversions += ((scale, 0) for scale in _TIME_SCALES)
+            conversions += ((scale, 0) for scale in TIME_SCALES)
         elif self.counts_first_attempt and passed.labels != (ROUNDS,):
             conversions += ((1, 0), (1, 1))  # libraries disagree on whether the first attempt counts
         return next((found for found in conversions if math.isclose(_converted(quantity, found), self.declared)), None)

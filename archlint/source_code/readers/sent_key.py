@@ -27,6 +27,7 @@ class SentKey:
         self.is_sent = write.term.kind == "call" and not is_building(write.term)
         self._write = write
         self._passed = passed
+        self._retries = frozenset(filter(is_retry, write.term.scopes))
         namesakes = [other for other in values_reaching(write, trace) if self._is_namesake(other)]
         self._cases = [
             case for condition, value in in_effect(namesakes, write, trace) for case in self._split(condition, value)
@@ -87,16 +88,16 @@ class SentKey:
 
     def _later_keys(self) -> Iterator[Term]:
         """Yield what the retry sets the key to after the write, for the next attempt."""
-        retries = set(filter(is_retry, self._write.term.scopes))
-        objects = (term for term in self._write.term.walk() if retries.isdisjoint(term.scopes)) if retries else ()
+        if not self._retries:
+            return
+        objects = (term for term in self._write.term.walk() if self._retries.isdisjoint(term.scopes))
         for change in (step for term in objects for step in self.trace.changes.get(term.identity, ())):
-            if change.order > self._write.order and not retries.isdisjoint(change.term.scopes):
+            if change.order > self._write.order and not self._retries.isdisjoint(change.term.scopes):
                 values = values_reaching(change, self.trace)
                 yield from (new.value for new in values if new.holder is change.term and self._is_namesake(new))
 
     def _instability(self, term: Term, happening: Happening) -> EditOutcome:
-        retries = list(filter(is_retry, self._write.term.scopes))
-        is_made_once = self._client_retries() if not retries else set(retries).isdisjoint(term.scopes)
+        is_made_once = self._client_retries() if not self._retries else self._retries.isdisjoint(term.scopes)
         extent = Extent.RERUNS if is_made_once else Extent.ALL
         is_kept = happening is not Happening.COUNTER and self._may_be_kept(term)
         lines = [self.place if happening is Happening.COUNTER else term.place]
@@ -124,11 +125,10 @@ class SentKey:
         return is_fallback and not all(generated in key.walk(certain_parts) for key in self._keys)
 
     def check(self) -> EditOutcome:
-        retries = set(filter(is_retry, self._write.term.scopes))
         for fault in self._faults:
             if fault.extent is Extent.ALL:
                 # Without a retry in sight, the client may be what retries. A gap may be a path that needs no key.
-                is_certain = not self._keys or (retries and fault.happening is not Happening.KEY_ON_SOME_PATHS)
+                is_certain = not self._keys or (self._retries and fault.happening is not Happening.KEY_ON_SOME_PATHS)
                 return fault if is_certain else self._outcome(Standing.UNKNOWN, fault.happening)
         generated = {term for key in self._keys for term, _ in changing_terms(key, self.trace)}
         calls = (term for term in self.terms if term.kind == "call" and term not in generated)

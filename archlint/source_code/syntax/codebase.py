@@ -151,10 +151,9 @@ def _is_on_instance(use: NameUse, definition: CodeDefinition) -> bool:
         return True
     if not definition.is_function or definition.owner == use.owner:
         return False
-    is_extension = "(this " in definition.text.partition(")")[0]
     is_unexported = "shared-folder" in definition.module.grammar.traits and use.name[0].islower()
     return (
-        is_extension
+        definition.is_extension
         or is_unexported
         or words_in(definition.owner)[-len(words_in(use.qualifier)) :] == words_in(use.qualifier)
     )

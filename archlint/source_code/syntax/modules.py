@@ -51,6 +51,11 @@ class CodeDefinition:
         return self.name == self.owner or is_named("constructor", self.name)
 
     @property
+    def is_extension(self) -> bool:
+        """Return whether it is a C# extension method, whose first parameter is the receiver."""
+        return "(this " in self.text.partition(")")[0]
+
+    @property
     def is_setup(self) -> bool:
         """Return whether it can affect code that doesn't name it, as a constructor or a statement does."""
         return not self.name or self.is_constructor or self.name.startswith("New")

@@ -10,7 +10,7 @@ from archlint.source_code.tracing.calls import is_call_named
 from archlint.source_code.tracing.conditions import ALWAYS, NEVER, Condition
 from archlint.source_code.tracing.simplifying import entry_of, simplified, without_overridden
 from archlint.source_code.tracing.terms import NOTHING, NULL, SELF, CodeLine, Term, property_name
-from archlint.source_code.tracing.trace import CodeTrace, Step
+from archlint.source_code.tracing.trace import CodeTrace, Step, is_error
 from archlint.source_code.vocabulary import has_verb, has_word, is_named, words_in
 
 Writes = list[tuple[Condition, Term]]
@@ -77,7 +77,7 @@ class TraceMemory:
     def _without_error_details(self, value: Term, condition: Condition) -> Term:
         *others, last = value.parts if value.kind == "collection" and value.parts else [value]
         is_new_error = last.kind == "call" and any(has_word("error", term.name) for term in last.chain())
-        is_variable = any(is_named("error", name) for name, _ in self.trace.variables.get(last, ()))
+        is_variable = is_error(last, self.trace)
         if is_new_error or (is_variable and self._conditions.implies(condition, self.trace.truth(last))):
             return Term("collection", parts=[*others, _ERROR]) if others else _ERROR
         return value

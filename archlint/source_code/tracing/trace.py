@@ -13,7 +13,7 @@ from archlint.source_code.tracing.calls import is_call_named
 from archlint.source_code.tracing.conditions import ALWAYS, NEVER, Condition, Conditions
 from archlint.source_code.tracing.simplifying import operands_of
 from archlint.source_code.tracing.terms import LITERALS, NOTHING, CodeLine, Term
-from archlint.source_code.vocabulary import has_verb, plain
+from archlint.source_code.vocabulary import has_verb, is_named, plain
 
 _FALSY = ("false", "null", "0", "")
 _TRUTHY = ("true", "1", "OK")
@@ -118,8 +118,8 @@ class CodeTrace:
         """Return the condition under which a value is true, present or not empty."""
         if term.kind in LITERALS:
             return NEVER if term.name in _FALSY else ALWAYS
-        is_error = term.kind == "call" and plain(term.name) in ("errorf", "new")
-        if term.kind in ("template", "function", "pending", "new") or is_error:
+        is_new_error = term.kind == "call" and plain(term.name) in ("errorf", "new")
+        if term.kind in ("template", "function", "pending", "new") or is_new_error:
             return ALWAYS
         if term.kind == "choice":
             return self._choose(term.condition, *map(self.truth, term.parts))
@@ -194,3 +194,7 @@ class CodeTrace:
             self._test_numbers[term.identity] = len(self.tests)
             self.tests.append(term)
         return self.conditions.test(self._test_numbers[term.identity])
+
+
+def is_error(term: Term, trace: CodeTrace) -> bool:
+    return any(is_named("error", name) for name, _ in trace.variables.get(term, ()))

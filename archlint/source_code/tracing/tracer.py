@@ -314,7 +314,7 @@ class _Tracer(ControlFlow):
         arguments = self.memory.items(map(self.visit, node.children[1:]))
         closure = self._callee(node, receiver, len(arguments)) if node.kind == "call" else None
         if closure and self._can_invoke(closure):
-            is_extension = "(this " in closure.frame.definition.text.partition(")")[0] and receiver is not NOTHING
+            is_extension = closure.frame.definition.is_extension and receiver is not NOTHING
             return self._call_helper(closure, [receiver, *arguments] if is_extension else arguments, node)
         name = self._imported_name(node.name) if receiver is NOTHING else node.name
         if receiver is NOTHING and node.kind == "call" and (client := self._callable_client(node)):

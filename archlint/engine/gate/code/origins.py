@@ -14,7 +14,6 @@ from archlint.engine.findings.results import FileVerdict
 from archlint.engine.gate.code.edited import NewPlace, confirming_line
 from archlint.engine.gate.code.values import citing_value, field_in_head, fields_citing, has_same_value
 from archlint.files.git import FETCH_ALL
-from archlint.knowledge.languages import is_source_code
 from archlint.phrases import listed
 from archlint.production.blind_spots import OriginsLine, how_to_paste
 from archlint.production.cited_code import ChangedCode
@@ -54,11 +53,11 @@ def wrong_new_origins(
 
 def _may_be_verified(value: CitedValue, head: CitingManifest, manifests: CitingManifests) -> bool:
     """Return whether a citation that looks wrong as text is right, as when its number comes from a constant."""
-    if any(map(is_source_code, manifests.change.changed)):
+    if manifests.change.edits_source_code:
         verification = verification_of(value, head.locator)
         return verification is not None and verification.holds
     # A change without source code parses nothing. `--fix` only writes a name after verifying the value.
-    name = value.citation.definition.rpartition(".")[2]
+    name = value.citation.short_name
     return bool(name) and name in head.locator.file_of(value).text
 
 

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from functools import cache, cached_property
 from typing import TYPE_CHECKING
 
-from archlint.citations.change import CodeChange
+from archlint.citations.change import code_change_of
 from archlint.engine.gate.edits.owners import owner_of
 from archlint.files.discovery import shown_path
 from archlint.manifest.field_paths import targets_of_link
@@ -27,7 +27,7 @@ class AccompanyingEdits:
 
     def __init__(self, pair: SystemPair, revision: Difference) -> None:
         self._pair = pair
-        self._code = CodeChange(revision)
+        self._code = code_change_of(revision)
         self._citations = cache(lambda version: self._code.head_citations(version.manifest))
         self._settings_of = cache(self._find_settings)
 
