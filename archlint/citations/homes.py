@@ -10,6 +10,7 @@ from archlint.citations.following import FollowedSpan
 from archlint.citations.locating import Locator
 from archlint.citations.signs import has_sign, signs_of
 from archlint.citations.snapshots import FolderLister, Snapshot
+from archlint.citations.source_files import Unreadable
 from archlint.knowledge.languages import language_of
 from archlint.manifest.citations import CitedValue
 from archlint.records import NamedTuple
@@ -52,7 +53,7 @@ def definitions_named(name: str, path: str, code: Codebase) -> list[CodeDefiniti
 
 def named_elsewhere(name: str, old_path: str, code: Codebase, locator: Locator) -> list[CodeDefinition]:
     """Return the definitions with this whole name in other files, to which the code may have moved."""
-    if not name:
+    if not name or locator.timeline.files(old_path).problem is Unreadable.OUTSIDE:
         return []
     paths = dict.fromkeys((*locator.timeline.changed_since(""), *_nearest_paths(old_path, code, locator)))
     sources = (path for path in paths if language_of(path) == language_of(old_path) and path in locator.served)

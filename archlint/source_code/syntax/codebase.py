@@ -160,6 +160,6 @@ def _is_on_instance(use: NameUse, definition: CodeDefinition) -> bool:
 
 
 def folders_above(path: str) -> Iterator[str]:
-    while path:
-        path = posixpath.dirname(path)
+    while (parent := posixpath.dirname(path)) != path:
+        path = parent
         yield path

@@ -513,20 +513,21 @@ def test_code_is_never_quoted(archlint, form):
     assert not Path("ran").exists()
 
 
+@pytest.mark.parametrize("name", ["", " (in refund)", " (in pay)"])
 @pytest.mark.parametrize("path", ["../outside.py", "ABSOLUTE", "link.py", ".git/config"])
 @pytest.mark.needs("symlinks")
-def test_a_citation_cannot_leave_the_repository(archlint, path, monkeypatch):
+def test_a_citation_cannot_leave_the_repository(archlint, path, name, monkeypatch):
     outside = Path("../outside.py").resolve()
     outside.write_text("timeout = 5\n")
     Path("link.py").symlink_to(outside)
     start()
-    edit("archlint.yaml", "pay.py:12", f"{outside if path == 'ABSOLUTE' else path}:1")
+    edit("archlint.yaml", "pay.py:12", f"{outside if path == 'ABSOLUTE' else path}:1{name}")
     (note,) = report_of(archlint)["since"]["code"]
     assert "is outside the repository" in note["message"]
     commit({})
     assert stale(archlint) == [("unreadable", "timeout")]
     archlint("check", "--fix")
-    assert len(re.findall(r":\d+ \((?:in|code) ", Path("archlint.yaml").read_text())) == 3
+    assert len(re.findall(r":\d+ \((?:in|code) ", Path("archlint.yaml").read_text())) == 3 + bool(name)
 
 
 @pytest.mark.parametrize(
