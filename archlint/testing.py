@@ -49,7 +49,8 @@ import yaml
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS, ManifestError
 from archlint.engine.findings.results import Report, ReportedFinding
-from archlint.engine.gate.one_production import compare
+from archlint.engine.gate.comparison import compare
+from archlint.engine.gate.context import GateContext
 from archlint.engine.registration import load_registry
 from archlint.engine.registry.documentation import SECTIONS, page_of
 from archlint.engine.registry.registry import Registry
@@ -200,11 +201,10 @@ def lint(
     manifest = f"{_FOLDER}/archlint.yaml"
     old_source = Source(source.name, before.content(manifest)) if before.is_file(manifest) else source
     base = (replace(request, tree=before, before=None, allow_empty=True), [old_source])
-    head = (request, [source])
     changed = _changed_files(before, tree) if may_cite_code(source) else ()
     difference = _InMemoryDifference(before, tree, changed=changed)
-    comparison = compare(difference, base, head, partial(check_side, settings_of, registry), settings_of)
-    return comparison.after.report
+    context = GateContext(difference, request, [source], settings_of)
+    return compare(context, base, partial(check_side, settings_of, registry)).report
 
 
 def _changed_files(before: Tree, after: Tree) -> tuple[str, ...]:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.configuration.file import NAMES, PYPROJECT
 from archlint.engine.exit_codes import exit_code
 from archlint.engine.findings.other_systems import ACCEPTED, NO_OTHERS
-from archlint.engine.fixes.stage import with_tried_fixes
+from archlint.engine.fixes.stage import try_advised_values, with_tried_fixes
 from archlint.engine.linting import check_linked, check_sources, load_and_link
 from archlint.engine.registration import load_registry
 from archlint.engine.reporting.causes import shared_value_cause
@@ -74,18 +74,18 @@ def run(request: Request, registry: Registry | None = None) -> Report:
 
 
 def _with_advice(report: Report, sources: Sequence[Source], request: Request) -> Report:
-    """Add next steps for unchecked files and, in an audit, suggested ignores and stale code citations."""
-    is_audit = report.since is None
-    if is_audit:
-        report = _with_hints_for_shared_values(report)
-        if request.audits_origins and (citing := list(filter(may_cite_code, sources))):
-            from archlint.engine.origin_audit import with_origin_audit
+    """Add suggested ignores, stale code citations and the step that ends "Incomplete" to the report of an audit."""
+    if report.since is not None:
+        return report
+    report = _with_hints_for_shared_values(report)
+    if request.audits_origins and (citing := list(filter(may_cite_code, sources))):
+        from archlint.engine.origin_audit import with_origin_audit
 
-            report = with_origin_audit(report, citing, request.tree)
-    if report.not_judged or (report.unread_part_ids and not report.summary.no_verdict):
-        from archlint.engine.gate.file_coverage.steps import with_steps
+        report = with_origin_audit(report, citing, request.tree)
+    if report.unread_part_ids and not report.summary.no_verdict:
+        from archlint.engine.gate.file_coverage.exclude_advice import how_to_exclude_parts
 
-        report = with_steps(report, request)
+        report = replace(report, exclude_step=how_to_exclude_parts(sorted(report.unread_part_ids), request))
     return report
 
 
@@ -202,10 +202,11 @@ def _check_or_compare(
     baselines = _read_baselines(own_sources, request, registry, request.revision or request.tree)
     checker_for = partial(_side_checker_for, settings_of, registry)
     if request.revision is not None:
-        from archlint.engine.gate.run import check_change
+        from archlint.engine.gate.context import GateContext
+        from archlint.engine.gate.run import GateEngine, check_change
 
-        try_fixes = partial(with_tried_fixes, registry=registry)
-        report = check_change(sources, request, checker_for, settings_of, baselines, try_fixes)
+        engine = GateEngine(checker_for, partial(try_advised_values, registry=registry), baselines)
+        report = check_change(GateContext(request.revision, request, sources, settings_of), engine)
         if report.summary.error or report.summary.warning:
             from archlint.engine.gate.suppression.suggested_ignores import with_hints
 
@@ -319,7 +320,7 @@ def check_side(
 
 def both_sides(request: Request) -> tuple[tuple[Request, Sequence[Source]], tuple[Request, Sequence[Source]]]:
     """Return the request and manifests for the base, and those for the head, of a run with `new_since`."""
-    from archlint.engine.gate.one_production import input_for_base
+    from archlint.engine.gate.context import input_for_base
 
     request = _resolve_revision(request)
     assert request.revision is not None

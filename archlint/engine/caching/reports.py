@@ -279,7 +279,7 @@ class ReportCache:
             return None
         if revision is None:
             return self._rebuild_report(cached, self._sources)
-        from archlint.engine.gate.one_production import input_for_base
+        from archlint.engine.gate.context import input_for_base
 
         request, sources = input_for_base(revision, self._sources, self._request)
         # If the revision does not have a drafted file, as when git ignores it, the comparison must run and report that.

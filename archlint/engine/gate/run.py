@@ -1,131 +1,156 @@
-"""The entry point of a run with `--new-since`. With only plain manifests, it imports no code for deployment files."""
+"""The stages of a run with `--new-since`. With only plain manifests, it imports no code for deployment files."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
+from functools import partial
 from typing import TYPE_CHECKING
 
-from archlint.engine.gate.deciding.change import ComparedProduction
-from archlint.engine.gate.edits.edited_sides import SideChecker
+from archlint.engine.findings.results import FileVerdict
+from archlint.engine.gate.context import GateContext, input_for_base
+from archlint.engine.gate.environment import compare_environment
+from archlint.engine.gate.file_coverage.coverage import FileCoverage
 from archlint.engine.gate.file_coverage.notes import changed_policy, gate_notes
-from archlint.engine.gate.file_coverage.uncompared import add_unchecked_files, add_uncompared, add_unread_files
+from archlint.engine.gate.file_coverage.uncompared import verdicts_on_unread_files, verdicts_without_base
 from archlint.engine.gate.loading.base_errors import with_base_errors_corrected
-from archlint.engine.gate.loading.sides import CheckedRevision
-from archlint.engine.gate.one_production import compare_production, input_for_base
+from archlint.engine.gate.result import ComparedEnvironments, EnvironmentResult, GateResult, build_report
 from archlint.engine.gate.teams.broken_manifests import without_broken_manifests
 from archlint.engine.suppression.admission import admit_all
 from archlint.engine.teams.coverage import with_others_named
 from archlint.files.live_manifests import is_live
 from archlint.files.log import stage
 from archlint.notes import Note
-from archlint.records import replace
+from archlint.phrases import listed_names
+from archlint.records import NamedTuple, replace
 
 if TYPE_CHECKING:
-    from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.findings.results import FileVerdict, Report
+    from archlint.engine.findings.results import Report, ReportedFinding
+    from archlint.engine.fixes.stage import FixTrialResults
+    from archlint.engine.gate.edits.edited_sides import SideChecker
+    from archlint.engine.gate.loading.sides import CheckedRevision
     from archlint.engine.request import Request
     from archlint.engine.suppression.baseline import Baseline
     from archlint.files.discovery import Source
-    from archlint.files.inventory import ProductionPair
-
-SideCheckerFactory = Callable[[Sequence["Source"], "Request"], SideChecker]
+    from archlint.files.revision import Revision
 
 
-def check_change(
-    sources: Sequence[Source],
-    request: Request,
-    checker_for: SideCheckerFactory,
-    settings_of: SettingsOf,
-    baselines: Sequence[Baseline],
-    try_fixes: Callable[[Report, Sequence[Source], Request, Report], Report],
-) -> Report:
+class GateEngine(NamedTuple):
+    """What the gate needs from the rest of a run."""
+
+    checker_for: Callable[[Sequence[Source], Request], SideChecker]
+    try_fixes: Callable[[Report, Sequence[Source], Request, Report, Sequence[ReportedFinding]], FixTrialResults]
+    baselines: Sequence[Baseline]
+
+
+def check_change(context: GateContext[Revision], engine: GateEngine) -> Report:
     """Compare the working tree with the base revision, and return a report in which only new findings count."""
-    assert request.revision is not None
-    unfollowed: list[FileVerdict] = []
-    redone_first_comparisons: list[ComparedProduction] = []
+    # 1. Compare the environment that an audit reads. `environment.py` has the stages of each comparison.
+    context, default, corrections = _compare_default(context, engine)
+    # 2. Compare the other environments that the change touches, and merge the results.
+    # 3. Give each changed deployment file a verdict.
+    if context.revision.commit and any(map(is_live, (*default.before.sources, *context.sources))):
+        from archlint.engine.gate.file_coverage.deployment_files import with_deployment_files
+        from archlint.engine.gate.productions.comparison import compare_environments
+        from archlint.engine.gate.productions.merging import merge
 
-    def compare(manifests: Sequence[Source], pair_request: Request) -> ComparedProduction:
-        """Compare the two revisions for these manifests, and for the productions of the request."""
-        is_first = all(pair.is_first for pair in pair_request.productions)
-        with stage("compare (with both revisions)"):
-            return compare_production(
-                manifests,
-                pair_request,
-                checker_for(manifests, pair_request),
-                settings_of,
-                # An entry that names no production is for the first.
-                baselines if is_first else [baseline.with_known_places() for baseline in baselines],
-            )
-
-    def with_tried_fixes(
-        compared: ComparedProduction, manifests: Sequence[Source], pair_request: Request
-    ) -> ComparedProduction:
-        return replace(compared, report=try_fixes(compared.report, manifests, pair_request, compared.after.report))
-
-    def compare_and_try_fixes(manifests: Sequence[Source], pairs: Sequence[ProductionPair]) -> ComparedProduction:
-        pair_request = _request_for(pairs, request)
-        compared = compare(manifests, pair_request)
-        unfollowed.extend(compared.unfollowed)
-        if all(pair.is_first for pair in pairs):
-            redone_first_comparisons.append(compared)
-        return with_tried_fixes(compared, manifests, pair_request)
-
-    def check_base(manifests: Sequence[Source]) -> CheckedRevision:
-        assert request.revision is not None
-        base_request, _ = input_for_base(request.revision, sources, default_request)
-        return checker_for(sources, default_request)(manifests, base_request, admit_all)
-
-    default_request = _request_for((), request)
-    default_comparison = compare(sources, default_request)
-    # Start again without the manifests that are broken in both revisions, or with a corrected base manifest.
-    if request.stand_in is None and (readable := without_broken_manifests(default_comparison, sources, request)):
-        readable_request, readable_sources = readable
-        return check_change(readable_sources, readable_request, checker_for, settings_of, baselines, try_fixes)
-    if corrected := with_base_errors_corrected(
-        default_comparison.before, default_comparison.after, request, check_base
-    ):
-        corrected_request, notes = corrected
-        report = check_change(sources, corrected_request, checker_for, settings_of, baselines, try_fixes)
-        return report.with_first_notes(map(Note, notes))
-    # Fixes are tried only now, because both cases above discard this comparison.
-    default_comparison = with_tried_fixes(default_comparison, sources, default_request)
-    report = default_comparison.report
-    # Compare the further productions, and give each changed deployment file a verdict.
-    if request.revision.commit and any(map(is_live, (*default_comparison.before.sources, *sources))):
-        from archlint.engine.gate.productions.comparison import check_deployments
-
-        baselined = {entry.production for baseline in baselines for entry in baseline.entries.values()}
-        report = check_deployments(default_comparison, sources, request, compare_and_try_fixes, settings_of, baselined)
+        compare = partial(_compare_and_try_fixes, engine=engine)
+        environments = compare_environments(default, context, compare, _baselined(engine.baselines))
+        result = with_deployment_files(merge(environments, context.sources), environments, context)
     else:
-        report = add_uncompared(report, request.revision, request)
-    report = add_unread_files(report, default_comparison, sources, request)
-    report = add_unchecked_files(report, (*unfollowed, *default_comparison.unfollowed))
-    first = redone_first_comparisons[0] if redone_first_comparisons else default_comparison
-    report = add_unchecked_files(report, first.unanswered)
-    report = _add_configuration_changes(report, default_comparison, sources, request, settings_of)
-    return with_others_named(report, request.others, default_comparison.needed)
+        environments = ComparedEnvironments(default, default, results=(default,), unchecked=default.unchecked)
+        result = _without_deployment_files(default, context)
+    # 4. Add the files that no system reads, and those whose edits were not followed to the end or raise questions.
+    coverage = result.coverage.add_if_absent(verdicts_on_unread_files(default, context, result.coverage.files))
+    coverage = coverage.override(environments.unchecked).override(environments.primary.unanswered)
+    result = result._replace(coverage=coverage)
+    # 5. Say how the change alters the way in which it and later changes are checked.
+    result = _with_configuration_changes(result, default, context)
+    # 6. Name the other teams' systems that were read, and those that the change needs but that couldn't be.
+    result = _with_other_systems(result, default, context.request)
+    # 7. Build the report, once.
+    return build_report(result, context.revision, context.request).with_first_notes(corrections)
 
 
-def _add_configuration_changes(
-    report: Report, compared: ComparedProduction, sources: Sequence[Source], request: Request, settings_of: SettingsOf
-) -> Report:
-    """Add notes and warnings on how the change alters the way in which it and later changes are checked."""
-    revision = request.revision
-    assert revision is not None
-    changed_files = changed_policy(revision, sources, request)
-    report = report.with_first_notes(map(Note, gate_notes(revision, sources, request, report, changed_files)))
-    has_skipped_configuration = request.configurations and request.configurations.left_out
-    if revision.commit and (changed_files or has_skipped_configuration):
-        from archlint.engine.gate.file_coverage.configuration_changes import with_policy_changes
+def _compare_default(
+    context: GateContext[Revision], engine: GateEngine
+) -> tuple[GateContext[Revision], EnvironmentResult, list[Note]]:
+    """Return the context in which the default environment can be compared, its result, and notes on corrections."""
+    notes: list[Note] = []
+    while True:
+        default_context = context.for_environments((), context.sources)
+        result = _compare(default_context, engine)
+        # Start again without the manifests that are broken in both revisions, or with a corrected base manifest.
+        if readable := without_broken_manifests(result, context):
+            context = context.with_input(*readable)
+            continue
+        check_base = partial(_check_base, default_context, engine)
+        corrected = with_base_errors_corrected(result.before, result.after, context, check_base)
+        if corrected is None:
+            return context, _with_tried_fixes(result, default_context, engine), notes
+        context, corrections = corrected
+        notes += corrections
 
-        report = with_policy_changes(report, changed_files, compared, request, settings_of)
-    return report
+
+def _check_base(context: GateContext[Revision], engine: GateEngine, manifests: Sequence[Source]) -> CheckedRevision:
+    base_request, _ = input_for_base(context.revision, context.sources, context.request)
+    return engine.checker_for(context.sources, context.request)(manifests, base_request, admit_all)
 
 
-def _request_for(pairs: Sequence[ProductionPair], request: Request) -> Request:
-    """Return the request that compares these productions."""
-    request = replace(request, productions=tuple(pairs))
-    if all(pair.is_first for pair in pairs):
-        return request
-    # `--set` and `--scale-load` are about the first production.
-    return replace(request, allow_empty=True, overrides=(), scale_load=None)
+def _compare(context: GateContext[Revision], engine: GateEngine) -> EnvironmentResult:
+    baselines = engine.baselines
+    if not context.is_primary:
+        # An entry that names no environment is for the primary one.
+        baselines = [baseline.with_known_places() for baseline in baselines]
+    with stage("compare (with both revisions)"):
+        return compare_environment(context, engine.checker_for(context.sources, context.request), baselines)
+
+
+def _compare_and_try_fixes(context: GateContext[Revision], engine: GateEngine) -> EnvironmentResult:
+    return _with_tried_fixes(_compare(context, engine), context, engine)
+
+
+def _with_tried_fixes(
+    result: EnvironmentResult, context: GateContext[Revision], engine: GateEngine
+) -> EnvironmentResult:
+    documented = result.summary.documented
+    tried = engine.try_fixes(result.report, context.sources, context.request, result.head_report, documented)
+    summary = result.summary._replace(documented=tuple(map(tried.with_fix, documented)))
+    return replace(result, report=tried.applied_to(result.report), summary=summary)
+
+
+def _baselined(baselines: Sequence[Baseline]) -> Collection[str]:
+    """Return the environments that the baselines name."""
+    return {entry.production for baseline in baselines for entry in baseline.entries.values()}
+
+
+def _without_deployment_files(default: EnvironmentResult, context: GateContext[Revision]) -> GateResult:
+    """Return the result of a run with only plain manifests, or without a base commit."""
+    return GateResult(default.report, default.summary, FileCoverage(verdicts_without_base(default.report, context)))
+
+
+def _with_configuration_changes(
+    result: GateResult, default: EnvironmentResult, context: GateContext[Revision]
+) -> GateResult:
+    changed_files = changed_policy(context)
+    report = result.report.with_first_notes(map(Note, gate_notes(context, result.report, changed_files)))
+    configurations = context.request.configurations
+    has_skipped_configuration = configurations and configurations.left_out
+    if not context.revision.commit or not (changed_files or has_skipped_configuration):
+        return result._replace(report=report)
+    from archlint.engine.gate.file_coverage.configuration_changes import configuration_change
+
+    change = configuration_change(changed_files, report, default, context)
+    return result._replace(
+        report=change.report, coverage=result.coverage.add(change.unchecked), switched_off=change.sentences
+    )
+
+
+def _with_other_systems(result: GateResult, default: EnvironmentResult, request: Request) -> GateResult:
+    report = with_others_named(result.report, request.others, default.needed)
+    if result.other_productions and request.others.read:
+        names = listed_names(pair.name for pair in result.other_productions)
+        report = report.with_notes(
+            [Note(f"checked {names} without other systems, which link only to the first environment")]
+        )
+    verdicts = (FileVerdict(unread.name, "not-judged", unread.reason, unread.advice) for unread in default.needed)
+    return result._replace(report=report, coverage=result.coverage.add(verdicts))

@@ -91,8 +91,8 @@ def _with_certain_wording(finding: Finding, certain: Finding) -> Finding:
 
 
 def _identity(raised: Raised) -> tuple[str, ...]:
-    """Return the key that finds the same finding in the second run: code, system, key, subject and place."""
-    return *_identity_without_place(raised), route_of(raised.subject), route_of(raised.finding.at)
+    """Return the key that finds the same finding in the second run: its identity and its place."""
+    return *raised.identity, route_of(raised.finding.at)
 
 
 def _identity_with_message(raised: Raised) -> tuple[str, ...]:

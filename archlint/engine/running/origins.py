@@ -203,9 +203,9 @@ class _SecondRun:
     """The outcomes of the checks without the assumed values."""
 
     def __init__(self, outcomes: Outcomes) -> None:
-        self._findings: dict[tuple[Identity, str], list[Raised]] = defaultdict(list)
+        self._findings: dict[tuple[str, ...], list[Raised]] = defaultdict(list)
         for raised in outcomes.raised:
-            self._findings[_identity(raised.check.code, raised.subject), raised.finding.key].append(raised)
+            self._findings[raised.identity].append(raised)
         self._needs: dict[Identity, set[str]] = defaultdict(set)
         for (code, fields), elements in outcomes.unknown.items():
             for element in elements:
@@ -217,7 +217,7 @@ class _SecondRun:
         return any(
             (other.severity == ERROR or raised.severity < ERROR)
             and (other.finding.unstated, other.finding.assumes) == (original.unstated, original.assumes)
-            for other in self._findings.get((_identity(raised.check.code, raised.subject), original.key), ())
+            for other in self._findings.get(raised.identity, ())
         )
 
     def needs(self, raised: Raised) -> set[str]:

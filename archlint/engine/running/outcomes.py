@@ -9,6 +9,7 @@ from itertools import chain
 from operator import attrgetter
 from typing import TYPE_CHECKING
 
+from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import Fault
 from archlint.plugin import Check, Element, Finding, Severity
 from archlint.records import dataclass, field, replace
@@ -38,6 +39,11 @@ class Raised:
     """For a subsumed finding: the findings that are shown in its place."""
     deciding_guess: Path | None = None
     """The guessed field without which this is only information, and with which it would be a risk."""
+
+    @property
+    def identity(self) -> tuple[str, str, str, str]:
+        """Return what finds this finding again in another run: its code, system, subject and key."""
+        return self.check.code, self.subject.system.name, route_of(self.subject), self.finding.key
 
     @property
     def hidden_by(self) -> tuple[Raised, ...]:

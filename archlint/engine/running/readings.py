@@ -40,6 +40,7 @@ def finding_key_for(*runs: Sequence[Raised]) -> Callable[[Raised], Hashable]:
 
 
 def _risk_of(raised: Raised) -> tuple[str, Element, str]:
+    # Both readings share their elements, so this saves formatting the route in `Raised.identity`.
     return raised.check.code, raised.subject, raised.finding.key
 
 

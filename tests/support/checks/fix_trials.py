@@ -18,8 +18,9 @@ from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import Report, ReportedAlternative, ReportedFinding
 from archlint.engine.fixes.stage import with_tried_fixes
 from archlint.engine.fixes.trials import with_values
+from archlint.engine.gate.comparison import compare
+from archlint.engine.gate.context import GateContext
 from archlint.engine.gate.matching.risks import is_milder_for_one_instance, is_worse_for_gate
-from archlint.engine.gate.one_production import compare
 from archlint.engine.linting import check_linked, load_and_link
 from archlint.engine.registration import load_registry
 from archlint.engine.registry.registry import Registry
@@ -191,7 +192,8 @@ class Fixture:
         before = (replace(self.request, allow_empty=True), [self.source])
         difference = _InMemoryDifference(self.request.tree, request.tree)
         check = partial(check_side, self.settings, self.registry)
-        return compare(difference, before, (request, [manifest]), check, self.settings).new
+        head = compare(GateContext(difference, request, [manifest], self.settings), before, check)
+        return head.new_findings.among(head.report)
 
     def is_only_strict(self, risk: ReportedFinding) -> bool:
         """The strict profile asks for each figure and control that becomes relevant. The gate does not use it."""

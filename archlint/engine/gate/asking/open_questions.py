@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import route_steps
@@ -10,15 +10,14 @@ from archlint.engine.findings.results import FileVerdict, Question, Report, Repo
 from archlint.engine.gate.asking.touched import production_edits
 from archlint.engine.gate.matching.parts import part_at
 from archlint.phrases import counted
-from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.deciding.change import CheckedChange
+    from archlint.engine.gate.comparison import HeadFindings
 
 
-def open_questions(change: CheckedChange, other_parents: Sequence[CheckedChange]) -> tuple[FileVerdict, ...]:
+def open_questions(head: HeadFindings, other_parents: Iterable[HeadFindings]) -> tuple[FileVerdict, ...]:
     """Return a verdict for each file whose edits raise questions. In a merge, all parents must raise them."""
-    asked = _ask(change)
+    asked = _ask(head)
     if not asked:
         return ()
     for parent in other_parents:
@@ -27,15 +26,13 @@ def open_questions(change: CheckedChange, other_parents: Sequence[CheckedChange]
     by_file: dict[str, list[Question]] = {}
     for file, question in asked.values():
         by_file.setdefault(file, []).append(question)
-    return tuple(_verdict(file, questions, change.after.report) for file, questions in by_file.items())
+    return tuple(_verdict(file, questions, head.report) for file, questions in by_file.items())
 
 
-def without_doubtful_fixes(report: Report, verdicts: Sequence[FileVerdict]) -> Report:
-    """Return the report without the fixed findings that an answer to one of the questions may bring back."""
-    assert report.since is not None
+def certain_fixes(fixed: Sequence[ReportedFinding], verdicts: Sequence[FileVerdict]) -> tuple[ReportedFinding, ...]:
+    """Return the fixed findings that no answer to one of the questions can bring back."""
     questions = [question for verdict in verdicts for question in verdict.questions]
-    fixed = (old for old in report.since.fixed if not any(_may_bring_back(question, old) for question in questions))
-    return replace(report, since=replace(report.since, fixed=tuple(fixed)))
+    return tuple(old for old in fixed if not any(_may_bring_back(question, old) for question in questions))
 
 
 def _may_bring_back(question: Question, finding: ReportedFinding) -> bool:
@@ -44,10 +41,11 @@ def _may_bring_back(question: Question, finding: ReportedFinding) -> bool:
     return finding.code in question.codes and question_part == part_at(finding.system, route_steps(finding.path))
 
 
-def _ask(change: CheckedChange) -> dict[tuple[str, str], tuple[str, Question]]:
+def _ask(head: HeadFindings) -> dict[tuple[str, str], tuple[str, Question]]:
     """Return the questions that the change raises, each with its edited file, keyed by system and path."""
+    change = head.new_findings.change
     asked: dict[tuple[str, str], tuple[str, Question]] = {}
-    for written in change.sides.edits.pairs:
+    for written in change.edits.pairs:
         # Unlike `written`, this pair's base already has the facts that the change only documents.
         pair = change.matching.pair(written.name)
         if pair.old is None or pair.new is None:
@@ -59,9 +57,12 @@ def _ask(change: CheckedChange) -> dict[tuple[str, str], tuple[str, Question]]:
         from archlint.engine.gate.asking.replaced_keys import questions_on_keys
         from archlint.engine.gate.asking.typical_answers import TypicalAnswers
 
-        as_written = [edit.change for edit in change.sides.edits.of(written)]
+        as_written = [edit.change for edit in change.edits.of(written)]
         answers = TypicalAnswers(pair, edits, change)
-        for question, edit in (*questions_on_keys(as_written, change.request.today), *answers.questions()):
+        for question, edit in (
+            *questions_on_keys(as_written, change.context.request.today),
+            *answers.questions(head.report),
+        ):
             edited_file, _ = change.edit_list.line_of(edit)
             asked.setdefault((question.system, question.path), (edited_file, question))
     return asked

@@ -7,27 +7,29 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.requests.units import starts_of, units_of
 from archlint.engine.findings.results import Edit
+from archlint.engine.gate.deciding.reasons import documented_risks_of
 from archlint.engine.gate.edits.effects import may_raise_questions, strain_of
 from archlint.engine.gate.edits.owners import owner_of
 from archlint.engine.questions.specific import flows_behind, is_risky_write
 from archlint.system.elements import Call, Component, Consume, Element, Flow, Path, Send, System
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.deciding.change import CheckedChange
     from archlint.engine.gate.edits.fields import ChangedField
     from archlint.engine.gate.matching.systems import SystemPair
+    from archlint.engine.gate.revision_pair import RevisionPair
 
 
-def production_edits(pair: SystemPair, change: CheckedChange) -> list[ChangedField]:
+def production_edits(pair: SystemPair, change: RevisionPair) -> list[ChangedField]:
     """Return a system's edits, except those that only document or reveal what production already had."""
-    edits = change.edits(pair.name).fields.values()
+    edits = change.causes(pair.name).fields.values()
     if not any(map(may_raise_questions, edits)):
         return []
-    blanks = {blank.route for blank in change.documented_risks.blanks_of(pair)} if change.documented_risks else set()
+    documented = documented_risks_of(change)
+    blanks = {blank.route for blank in documented.blanks_of(pair)} if documented else set()
     return [edit for edit in edits if edit.route not in blanks and not _is_newly_seen(edit, pair, change)]
 
 
-def _is_newly_seen(edit: ChangedField, pair: SystemPair, change: CheckedChange) -> bool:
+def _is_newly_seen(edit: ChangedField, pair: SystemPair, change: RevisionPair) -> bool:
     """Return whether a value from deployment files was already in production, and only becomes visible now.
 
     That is so if its resource is imported, or if the base revision couldn't read its file or resolve the value.
@@ -38,10 +40,10 @@ def _is_newly_seen(edit: ChangedField, pair: SystemPair, change: CheckedChange) 
     address = pair.new_draft.addresses.get(str(new.path[1])) if new.path[1:] else None
     if address is not None and pair.revisions.is_imported(address):
         return True
-    parts = change.parts(pair.name)
+    parts = change.coverage(pair.name)
     if parts.regained and parts.follows_from_regained(Edit(*change.edit_list.line_of(edit), name="", before="")):
         return True
-    return change.edits(pair.name).was_hidden(edit)
+    return change.causes(pair.name).was_hidden(edit)
 
 
 def touched_elements(edits: Sequence[ChangedField], system: System) -> dict[Element, ChangedField]:

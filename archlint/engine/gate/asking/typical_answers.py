@@ -18,10 +18,10 @@ from archlint.manifest.field_paths import format_route
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.findings.results import Question
+    from archlint.engine.findings.results import Question, Report
     from archlint.engine.findings.scope import Unevaluated
-    from archlint.engine.gate.deciding.change import CheckedChange
     from archlint.engine.gate.matching.systems import SystemPair
+    from archlint.engine.gate.revision_pair import RevisionPair
     from archlint.manifest.text.problems import Path
     from archlint.manifest.text.reader import Document
 
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 class TypicalAnswers:
     """Tries typical answers where the `edits` touch one system."""
 
-    def __init__(self, pair: SystemPair, edits: Sequence[ChangedField], change: CheckedChange) -> None:
+    def __init__(self, pair: SystemPair, edits: Sequence[ChangedField], change: RevisionPair) -> None:
         self._pair = pair
         self._edits = edits
         self._change = change
@@ -39,13 +39,11 @@ class TypicalAnswers:
         added = (edit.route for edit in edits if edit.new and (edit.new.is_whole or edit.new.is_list))
         self._new_routes = {*added, *replaced_routes(edits)}
 
-    def questions(self) -> Iterator[tuple[Question, ChangedField]]:
+    def questions(self, report: Report) -> Iterator[tuple[Question, ChangedField]]:
         """Yield a question for each unset field whose typical value would block the change, with the nearest edit."""
         change = self._change
         document = self._system.document
-        trials = answer_trials(
-            change.after.report, lambda _: document, change.after.analyses.knowledge, change.settings_of
-        )
+        trials = answer_trials(report, lambda _: document, change.after.analyses.knowledge, change.context.settings_of)
         # These trials decide the verdict, so they have no budget. The table of answers bounds their number.
         for candidate, is_new in self._candidates():
             # For an existing element, an answer only counts if it gives no warning with the edits reverted.
@@ -60,7 +58,7 @@ class TypicalAnswers:
             self._system,
             self._unevaluated(),
             self._change.after.analyses,
-            self._change.settings_of(self._system.document.name).checks,
+            self._change.context.settings_of(self._system.document.name).checks,
             unused=(),
             not_production=draft.not_production if draft else (),
             only=self._touched,

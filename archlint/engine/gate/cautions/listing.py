@@ -7,31 +7,31 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.precautions.table import may_have_row
 from archlint.engine.findings.fingerprint import route_steps
-from archlint.engine.findings.results import Caution, ReportedFinding
+from archlint.engine.findings.results import Caution, Report, ReportedFinding
 from archlint.engine.gate.edits.fields import SETTINGS, ChangedField, overlap
 from archlint.engine.gate.edits.owners import owner_of
 from archlint.knowledge.keys import plain
 from archlint.plugin import Trait
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.deciding.change import CheckedChange
     from archlint.engine.gate.matching.systems import SystemPair
+    from archlint.engine.gate.revision_pair import RevisionPair
 
 
-def cautions_of(change: CheckedChange) -> tuple[Caution, ...]:
+def cautions_of(change: RevisionPair, report: Report) -> tuple[Caution, ...]:
     """Return a caution for each risky edit of an existing component, in file order."""
+    on_change = [finding for finding in report.findings if finding.code in change.codes_of_changes]
     cautions: list[Caution] = []
-    for pair in change.sides.edits.pairs:
+    for pair in change.edits.pairs:
         if pair.old is not None and pair.new is not None:
-            cautions += _unexplained(
-                [*_cautions_on_fields(pair, change), *_cautions_on_keys(pair, change)], pair, change
-            )
+            candidates = [*_cautions_on_fields(pair, change), *_cautions_on_keys(pair, change)]
+            cautions += _unexplained(candidates, [finding for finding in on_change if finding.system == pair.name])
     return tuple(sorted(cautions, key=lambda caution: (caution.file, caution.line)))
 
 
-def _cautions_on_fields(pair: SystemPair, change: CheckedChange) -> Iterator[Caution]:
+def _cautions_on_fields(pair: SystemPair, change: RevisionPair) -> Iterator[Caution]:
     """Yield the cautions on edited fields, except where a variable hides the old or the new value."""
-    edits = [edit.change for edit in change.sides.edits.of(pair) if not edit.former_owner]
+    edits = [edit.change for edit in change.edits.of(pair) if not edit.former_owner]
     candidates = []
     for edit in edits:
         keys = owner_of(edit.location.path).keys
@@ -44,42 +44,37 @@ def _cautions_on_fields(pair: SystemPair, change: CheckedChange) -> Iterator[Cau
 
     for precaution, field in field_precautions([leaf for edit in candidates for leaf in edit.leaves()]):
         caution = Caution(precaution, *change.edit_list.line_of(field))
-        if pair.revisions and (change.edits(pair.name).was_hidden(field) or _is_now_hidden(field, caution, change)):
+        if pair.revisions and (change.causes(pair.name).was_hidden(field) or _is_now_hidden(field, caution, change)):
             continue
         yield caution
 
 
-def _is_now_hidden(field: ChangedField, caution: Caution, change: CheckedChange) -> bool:
+def _is_now_hidden(field: ChangedField, caution: Caution, change: RevisionPair) -> bool:
     """Return whether a setting is no longer imported although its line still sets it, as with a variable."""
     if field.new is not None or SETTINGS not in field.route:
         return False
-    lines = change.file(caution.file).new[caution.line - 1 : caution.line]
+    lines = change.context.file(caution.file).new[caution.line - 1 : caution.line]
     return any(plain(field.route[-1]) in plain(line.partition("#")[0]) for line in lines)
 
 
-def _cautions_on_keys(pair: SystemPair, change: CheckedChange) -> Iterator[Caution]:
+def _cautions_on_keys(pair: SystemPair, change: RevisionPair) -> Iterator[Caution]:
     if pair.revisions is None or not pair.revisions.changes:
         return
     from archlint.engine.gate.cautions.keys import key_precautions
 
     for key in key_precautions(pair):
-        deleted_at = change.file(key.old.file.name).deleted.get(key.old.place.line) if key.is_removed else None
+        deleted_at = change.context.file(key.old.file.name).deleted.get(key.old.place.line) if key.is_removed else None
         if deleted_at:
             yield Caution(key.precaution, key.old.file.name, deleted_at)
         else:
             yield Caution(key.precaution, key.new.file.name, key.new.place.line)
 
 
-def _unexplained(cautions: list[Caution], pair: SystemPair, change: CheckedChange) -> list[Caution]:
+def _unexplained(cautions: list[Caution], findings: list[ReportedFinding]) -> list[Caution]:
     """Return the first caution with each text, unless a finding on the change explains one of its edits."""
     by_text: dict[str, list[Caution]] = {}
     for caution in cautions:
         by_text.setdefault(caution.precaution.text, []).append(caution)
-    findings = [
-        finding
-        for finding in change.after.report.findings
-        if finding.system == pair.name and finding.code in change.codes_of_changes
-    ]
     return [
         same_text[0]
         for same_text in by_text.values()

@@ -9,7 +9,7 @@ from archlint.engine.findings.code_notes import CodeNote, CodeNoteKind
 from archlint.engine.findings.fingerprint import fingerprint
 from archlint.engine.gate.code.trials import CodeTrials
 from archlint.engine.gate.code.values import citing_value
-from archlint.engine.gate.deciding.hidden_findings import findings_on
+from archlint.engine.gate.deciding.check_runs import ChangeCheckRun, run_change_checks
 from archlint.engine.gate.edits.owners import owner_of
 from archlint.engine.gate.loading.values import as_text
 from archlint.manifest.pasted.origin_lines import value_line
@@ -24,8 +24,8 @@ if TYPE_CHECKING:
     from archlint.engine.gate.code.manifests import CitingManifests
 
 
-def report_edits(edited: Sequence[EditedValue], manifests: CitingManifests) -> Iterator[ReportedFinding | CodeNote]:
-    """Yield one finding or note for each place and kind of edit."""
+def report_edits(edited: Sequence[EditedValue], manifests: CitingManifests) -> Iterator[ChangeCheckRun | CodeNote]:
+    """Yield one run of the checks, or a note, for each place and kind of edit."""
     groups: dict[Hashable, dict[str, EditedValue]] = {}
     for value in edited:
         # If the manifest was updated to match the code, the regular checks cover the new value.
@@ -34,7 +34,7 @@ def report_edits(edited: Sequence[EditedValue], manifests: CitingManifests) -> I
             continue
         values_by_path = groups.setdefault(_group_key(value), {})
         values_by_path.setdefault(citing_value(value.field).path, value)
-    trials = CodeTrials(manifests.comparison)
+    trials = CodeTrials(manifests.new_findings, manifests.report)
     for group in groups.values():
         yield from _report(list(group.values()), manifests, trials)
 
@@ -50,7 +50,7 @@ def _group_key(value: EditedValue) -> Hashable:
 
 def _report(
     group: Sequence[EditedValue], manifests: CitingManifests, trials: CodeTrials
-) -> Iterator[ReportedFinding | CodeNote]:
+) -> Iterator[ChangeCheckRun | CodeNote]:
     """Yield findings if the manifest values that the edited code implies would add a risk, and otherwise a note."""
     first = group[0]
     if first.confirmation or first.implied is None:
@@ -59,7 +59,7 @@ def _report(
     rewrites = [rewrite for value in group if value.implied for rewrite in value.implied.rewrites]
     findings = trials.new_findings(rewrites, first.implied.given)
     if findings:
-        yield from _findings(group, findings[0], manifests)
+        yield _run_on_edit(group, findings[0], manifests)
     else:
         yield replace(_note(group, manifests), is_untried=findings is None)
 
@@ -119,10 +119,8 @@ def _kind_of_note(value: EditedValue) -> CodeNoteKind:
     return "replaced" if value.implied and value.implied.numbers else "changed"
 
 
-def _findings(
-    group: Sequence[EditedValue], worst: ReportedFinding, manifests: CitingManifests
-) -> Iterator[ReportedFinding]:
-    """Yield the findings on one edit of cited code. `worst` is the most severe finding that its trial adds."""
+def _run_on_edit(group: Sequence[EditedValue], worst: ReportedFinding, manifests: CitingManifests) -> ChangeCheckRun:
+    """Run the checks on one edit of cited code. `worst` is the most severe finding that its trial adds."""
     first = group[0]
     implied = first.implied
     assert implied is not None
@@ -146,8 +144,9 @@ def _findings(
     )
     path = values[0].path
     component = str(first.field.path[1]) if first.field.path[0] in COMPONENT_SECTIONS else ""
-    for finding in findings_on(manifests.comparison, (subject,), version.name, version.document.name, path):
-        key = first.touched.value.citation.file
-        yield replace(
-            finding, path=path, component=component, fingerprint=fingerprint(finding.code, version.name, path, key)
-        )
+    run = run_change_checks(manifests.change, (subject,), version.name, version.document.name, path)
+    key = first.touched.value.citation.file
+    return run.with_findings(
+        replace(finding, path=path, component=component, fingerprint=fingerprint(finding.code, version.name, path, key))
+        for finding in run.findings
+    )

@@ -66,7 +66,7 @@ def _values_citing(
 ) -> Iterator[EditedValue]:
     """Yield each field that cited the edited code and still exists, even if the change deletes its origin."""
     for old in fields_citing(touched.value, base.version):
-        new = field_in_head(old, manifests.comparison.sides.edits.pairing)
+        new = field_in_head(old, manifests.change.edits.pairing)
         if new is None:
             continue
         now_cited = manifests.now_citing(new)

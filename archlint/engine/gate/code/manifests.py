@@ -1,4 +1,4 @@
-"""The manifests of a comparison that cite code."""
+"""The manifests of a change that cite code."""
 
 from __future__ import annotations
 
@@ -11,13 +11,14 @@ from archlint.citations.following import FollowedSpan
 from archlint.citations.locating import Locator
 from archlint.citations.source_files import CodeFile, Unreadable
 from archlint.engine.gate.code.values import fields_citing
-from archlint.engine.gate.deciding.hidden_findings import unquoted_origin
+from archlint.engine.gate.deciding.check_runs import unquoted_origin
 from archlint.files.discovery import may_cite_code, shown_path
 from archlint.records import NamedTuple
 
 if TYPE_CHECKING:
     from archlint.citations.spans import CodeSpan
-    from archlint.engine.gate.deciding.new_findings import Comparison
+    from archlint.engine.findings.results import Report
+    from archlint.engine.gate.deciding.new_findings import NewFindings
     from archlint.engine.gate.loading.sides import CheckedRevision
     from archlint.engine.gate.loading.values import Field
     from archlint.engine.gate.loading.versions import Version
@@ -42,26 +43,30 @@ class CitingManifest(NamedTuple):
 
 
 class CitingManifests:
-    """Both revisions of the run's own manifests that cite code, and the `change` of that code."""
+    """Both revisions of the run's own manifests that cite code, and how that `code` changes.
 
-    def __init__(self, comparison: Comparison) -> None:
-        self.comparison = comparison
-        self.change = code_change_of(comparison.revision)
-        outside = comparison.before.outside_of(comparison.after)
-        base_versions = (
-            version for version in _citing_versions(comparison.before) if version.document.name not in outside
-        )
-        self.base = [CitingManifest(version, self.change.base_citations(version.manifest)) for version in base_versions]
-        head_versions = _citing_versions(comparison.after)
+    `report` has the findings on the head and on the change, except those on code.
+    """
+
+    def __init__(self, new_findings: NewFindings, report: Report) -> None:
+        change = new_findings.change
+        self.change = change
+        self.new_findings = new_findings
+        self.report = report
+        self.code = code_change_of(change.context.revision)
+        outside = change.before.outside_of(change.after)
+        base_versions = (version for version in _citing_versions(change.before) if version.document.name not in outside)
+        self.base = [CitingManifest(version, self.code.base_citations(version.manifest)) for version in base_versions]
+        head_versions = _citing_versions(change.after)
         self.head = {
-            version.name: CitingManifest(version, self.change.head_citations(version.manifest))
+            version.name: CitingManifest(version, self.code.head_citations(version.manifest))
             for version in head_versions
         }
 
     @property
     def own_names(self) -> list[str]:
         """Return the file names of all the run's own manifests, including those that cite nothing."""
-        return [source.name for source in self.comparison.after.written if not source.is_other]
+        return [source.name for source in self.change.after.written if not source.is_other]
 
     @cached_property
     def _old_places(self) -> set[tuple[str, str]]:
@@ -86,12 +91,12 @@ class CitingManifests:
 
     def is_checked(self, subject: type, version: Version) -> bool:
         """Return whether a check of this subject is selected for a manifest."""
-        checks = self.comparison.settings_of(version.document.name).checks
+        checks = self.change.context.settings_of(version.document.name).checks
         return any(check.subject == subject.__name__ for check in checks)
 
     def shown(self, path: str) -> str:
         """Return how reports name the file at a path from the root."""
-        return shown_path(f"{self.change.root}/{path}")
+        return shown_path(f"{self.code.root}/{path}")
 
     def shown_citation(self, value: CitedValue, file: CodeFile) -> str:
         """Return how reports name a cited file. One outside the repository keeps the name that it is cited by."""

@@ -53,7 +53,7 @@ def wrong_new_origins(
 
 def _may_be_verified(value: CitedValue, head: CitingManifest, manifests: CitingManifests) -> bool:
     """Return whether a citation that looks wrong as text is right, as when its number comes from a constant."""
-    if manifests.change.edits_source_code:
+    if manifests.code.edits_source_code:
         verification = verification_of(value, head.locator)
         return verification is not None and verification.holds
     # A change without source code parses nothing. `--fix` only writes a name after verifying the value.
@@ -79,13 +79,13 @@ def _mistake_in(value: CitedValue, head: CitingManifest) -> CodeNoteKind | None:
 
 def missing_code(manifests: CitingManifests, reported: Container[str]) -> Iterator[CodeNote]:
     """Yield one note for all existing citations whose code is missing, except the places that are `reported`."""
-    if not any(manifests.change.missing(base.locator) for base in manifests.base):
+    if not any(manifests.code.missing(base.locator) for base in manifests.base):
         return
     missing = [
         (value, head)
         for head in manifests.head.values()
         if manifests.is_checked(ChangedCode, head.version)
-        for value in manifests.change.missing(head.locator)
+        for value in manifests.code.missing(head.locator)
         if value.citation.place not in reported and not manifests.is_new(value) and fields_citing(value, head.version)
     ]
     if not missing:
@@ -93,7 +93,7 @@ def missing_code(manifests: CitingManifests, reported: Container[str]) -> Iterat
     values = tuple(citing_value(field) for value, head in missing for field in fields_citing(value, head.version))
     places = list(dict.fromkeys(value.citation.place for value, _ in missing))
     names = {posixpath.basename(head.locator.file_of(value).path) for value, head in missing}
-    is_unrelated = names.isdisjoint(map(posixpath.basename, manifests.change.changed))
+    is_unrelated = names.isdisjoint(map(posixpath.basename, manifests.code.changed))
     first, head = missing[0]
     file = manifests.shown_citation(first, head.locator.file_of(first))
     detail = listed(places, most=_MISSING_NAMED)
@@ -104,7 +104,7 @@ def dropped_origins(
     base: CitingManifest, manifests: CitingManifests, reported: Container[CitedValue]
 ) -> Iterator[CodeNote]:
     """Yield a note for each value that stays, and no longer has an origin."""
-    pairing = manifests.comparison.sides.edits.pairing
+    pairing = manifests.change.edits.pairing
     values = base.locator.values if base.version.name in pairing.old else ()
     for value in values:
         if value in reported:
@@ -127,7 +127,7 @@ def report_unfollowed(
     for lost in citations:
         file = manifests.shown(lost.file.path)
         for old in fields_citing(lost.value, base.version):
-            new = field_in_head(old, manifests.comparison.sides.edits.pairing)
+            new = field_in_head(old, manifests.change.edits.pairing)
             if new is None:
                 continue
             if citation := _usable_new_citation(old, new, base, manifests):
@@ -137,7 +137,7 @@ def report_unfollowed(
             else:
                 # Suggest an `origins` line for whatever code is now at the cited line numbers.
                 by_line_only = replace(lost.value.citation, fingerprint="")
-                span = cited_span(manifests.change.after(lost.file.path), by_line_only)
+                span = cited_span(manifests.code.after(lost.file.path), by_line_only)
                 line = confirming_line(lost.value, [NewPlace(lost.value, span)], new, base, manifests.now_citing(new))
                 lines_by_file.setdefault((file, lost.why), []).append(line)
     for (file, why), lines in lines_by_file.items():

@@ -6,13 +6,12 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.citations.citing import path_from_manifest
-from archlint.engine.gate.deciding.hidden_findings import findings_on
+from archlint.engine.gate.deciding.check_runs import ChangeCheckRun, run_change_checks
 from archlint.plugin import WARNING
 from archlint.production.cited_code import UncitedPayment
 
 if TYPE_CHECKING:
     from archlint.citations.new_retries import LocatedWrite
-    from archlint.engine.findings.results import ReportedFinding
     from archlint.engine.gate.code.edited import EditedValue
     from archlint.engine.gate.code.manifests import CitingManifest, CitingManifests
     from archlint.engine.gate.loading.values import Field
@@ -23,12 +22,12 @@ _SAFEGUARDS = frozenset({"idempotency", "dedupe", "guard"})
 
 def report_retried_writes(
     head: CitingManifest, manifests: CitingManifests, settled: Sequence[EditedValue]
-) -> Iterator[ReportedFinding]:
-    """Yield a finding for each new retried write. `settled` edits of cited code are blocked, confirmed or declared."""
-    comparison = manifests.comparison
+) -> Iterator[ChangeCheckRun]:
+    """Yield a run for each new retried write. `settled` edits of cited code are blocked, confirmed or declared."""
+    exclude = manifests.change.context.request.exclude
     reported: set[tuple[str, int]] = set()
     keys: list[str] = []
-    for located in manifests.change.new_retried_writes(head.locator, manifests.own_names, comparison.request.exclude):
+    for located in manifests.code.new_retried_writes(head.locator, manifests.own_names, exclude):
         write = located.write
         is_settled = any(_is_about(value, located) for value in settled)
         if write.place in reported or is_settled or _is_declared(located, manifests) or _is_drafted(located, manifests):
@@ -41,7 +40,7 @@ def report_retried_writes(
         keys.append(name)
         key = f"{name}/{keys.count(name)}" if keys.count(name) > 1 else name
         subject = _subject(located, f"{cited_path}:{line + 1}", manifests)
-        yield from findings_on(comparison, (subject,), head.version.name, head.version.document.name, key)
+        yield run_change_checks(manifests.change, (subject,), head.version.name, head.version.document.name, key)
 
 
 def _subject(located: LocatedWrite, citation: str, manifests: CitingManifests) -> UncitedPayment:
@@ -87,11 +86,10 @@ def _is_declared(located: LocatedWrite, manifests: CitingManifests) -> bool:
 
 def _is_drafted(located: LocatedWrite, manifests: CitingManifests) -> bool:
     """Return whether an importer has read the write, and its finding blocks the change."""
-    comparison = manifests.comparison
     file = manifests.shown(located.statement.file.path)
-    for finding in comparison.after.report.with_subsumed:
+    for finding in manifests.report.with_subsumed:
         places = [(finding.file, finding.place), *((related.file, related.place) for related in finding.related)]
         is_on_write = any(name == file and place.line - 1 in located.statement.lines for name, place in places)
-        if is_on_write and finding.severity >= WARNING and comparison.is_new(finding):
+        if is_on_write and finding.severity >= WARNING and manifests.new_findings.is_new(finding):
             return True
     return False

@@ -7,33 +7,57 @@ from typing import TYPE_CHECKING
 
 from archlint.citations.touched import EditedCitation, UnlocatedCitation
 from archlint.engine.findings.code_notes import CodeNote, merged_notes
-from archlint.engine.findings.results import FileVerdict, ReportedFinding
+from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding
 from archlint.engine.gate.code.cited import report_edits
 from archlint.engine.gate.code.edited import EditedValue, edited_values
 from archlint.engine.gate.code.manifests import CitingManifests
 from archlint.engine.gate.code.origins import dropped_origins, missing_code, report_unfollowed, wrong_new_origins
 from archlint.engine.gate.code.retried import report_retried_writes
 from archlint.engine.gate.code.uncited import report_new_work
+from archlint.engine.gate.deciding.check_runs import ChangeCheckRun
 from archlint.production.cited_code import ChangedCode, UncitedPayment
+from archlint.records import dataclass
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.deciding.new_findings import Comparison
+    from archlint.engine.gate.deciding.new_findings import NewFindings
 
-_Result = ReportedFinding | CodeNote | FileVerdict
+_Result = ChangeCheckRun | CodeNote | FileVerdict
 
 
-def review_code(comparison: Comparison) -> None:
-    """Add the findings, notes and unchecked files of the change's code to the comparison."""
-    results = list(_results(CitingManifests(comparison)))
-    findings = {result.fingerprint: result for result in results if isinstance(result, ReportedFinding)}
-    comparison.add_findings(list(findings.values()))
-    comparison.code_notes = merged_notes(result for result in results if isinstance(result, CodeNote))
-    comparison.unfollowed_code = tuple(result for result in results if isinstance(result, FileVerdict))
+@dataclass(frozen=True, slots=True)
+class CodeReview:
+    """The findings, notes and unchecked files of a change's code."""
+
+    runs: tuple[ChangeCheckRun, ...]
+    notes: tuple[CodeNote, ...]
+    unchecked_files: tuple[FileVerdict, ...]
+
+
+def review_code(new_findings: NewFindings, report: Report) -> CodeReview:
+    """Compare the change's code with the manifests. `report` has all other findings on the head and on the change."""
+    results = list(_results(CitingManifests(new_findings, report)))
+    return CodeReview(
+        runs=_without_repeats([result for result in results if isinstance(result, ChangeCheckRun)]),
+        notes=merged_notes(result for result in results if isinstance(result, CodeNote)),
+        unchecked_files=tuple(result for result in results if isinstance(result, FileVerdict)),
+    )
+
+
+def _without_repeats(runs: Sequence[ChangeCheckRun]) -> tuple[ChangeCheckRun, ...]:
+    """Return the runs with only the last finding of each fingerprint."""
+    last = {finding.fingerprint: finding for finding in _findings_in(runs)}
+    return tuple(
+        run.with_findings(finding for finding in run.findings if last[finding.fingerprint] is finding) for run in runs
+    )
+
+
+def _findings_in(results: Sequence[_Result]) -> list[ReportedFinding]:
+    return [finding for result in results if isinstance(result, ChangeCheckRun) for finding in result.findings]
 
 
 def _results(manifests: CitingManifests) -> Iterator[_Result]:
     # 1. Follow the citations of the base revision, so that deleting an origin hides nothing.
-    affected = {base: list(manifests.change.touched(base.locator)) for base in manifests.base}
+    affected = {base: list(manifests.code.touched(base.locator)) for base in manifests.base}
     edited: list[EditedValue] = []
     for base, touched in affected.items():
         items = [item for item in touched if not item.still_holds]
@@ -56,7 +80,7 @@ def _results(manifests: CitingManifests) -> Iterator[_Result]:
             retried = list(report_retried_writes(head, manifests, settled))
             yield from retried
             yield from report_new_work(
-                head, manifests, [item for items in affected.values() for item in items], retried
+                head, manifests, [item for items in affected.values() for item in items], _findings_in(retried)
             )
     # 4. Name the citations that protect nothing, unless a step above has dealt with them.
     yield from missing_code(manifests, {item.value.citation.place for items in affected.values() for item in items})
@@ -66,7 +90,7 @@ def _settled_edits(
     edited: Sequence[EditedValue], results: Sequence[_Result], manifests: CitingManifests
 ) -> list[EditedValue]:
     """Return the edits that have a finding, or whose value the author has confirmed or updated."""
-    blocked = {(result.file, result.place.line) for result in results if isinstance(result, ReportedFinding)}
+    blocked = {(finding.file, finding.place.line) for finding in _findings_in(results)}
 
     def is_blocked(value: EditedValue) -> bool:
         followed = value.touched.followed

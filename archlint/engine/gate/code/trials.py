@@ -7,18 +7,19 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.gate.deciding.manifest_findings import ManifestFindings
+from archlint.engine.gate.deciding.new_findings import NewFindings
 from archlint.engine.running.trial_budget import FOR_CITED_CODE, TrialBudget
 from archlint.plugin import WARNING
 
 if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.engine.gate.deciding.new_findings import Comparison
+    from archlint.engine.findings.results import Report, ReportedFinding
     from archlint.engine.gate.loading.rewriting import Rewrite
 
 
 class CodeTrials:
-    def __init__(self, comparison: Comparison) -> None:
-        self._comparison = comparison
+    def __init__(self, new_findings: NewFindings, report: Report) -> None:
+        self._new_findings = new_findings
+        self._report = report
         self._budget = TrialBudget(FOR_CITED_CODE)
 
     def new_findings(self, rewrites: Sequence[Rewrite], given: Sequence[Rewrite] = ()) -> list[ReportedFinding] | None:
@@ -27,11 +28,11 @@ class CodeTrials:
         The edits in `given` are made too, but what they add alone doesn't count.
         Return None if the trial can't finish.
         """
-        comparison = self._comparison
-        report = comparison.after.report
+        change = self._new_findings.change
+        report = self._report
         if not self._budget.spend(report.summary.components):
             return None
-        trial = comparison.sides.after_with([*given, *rewrites])
+        trial = change.after_with([*given, *rewrites])
         if (
             trial is None
             or trial.report.faults
@@ -41,13 +42,14 @@ class CodeTrials:
         if given:
             control = self.new_findings(given)
             expected = {finding.fingerprint for finding in control or ()}
-            added = [finding for finding in comparison.new_only_in(trial) if finding.fingerprint not in expected]
+            added = [finding for finding in self._new_findings.only_in(trial) if finding.fingerprint not in expected]
             return None if control is None else added
-        if findings := comparison.new_only_in(trial):
+        if findings := self._new_findings.only_in(trial):
             return findings
         # Some safeguards, such as an outbox, block only when an edit weakens them.
         known = {finding.fingerprint for finding in report.findings}
-        weakenings = ManifestFindings(comparison.with_other_after(trial)).on_edited_fields()
+        runs = ManifestFindings(NewFindings(change.with_other_after(trial))).on_edited_fields()
+        weakenings = (finding for run in runs for finding in run.findings)
         return [finding for finding in weakenings if finding.severity >= WARNING and finding.fingerprint not in known]
 
 

@@ -21,7 +21,7 @@ def report_new_work(
     findings: Sequence[ReportedFinding],
 ) -> Iterator[CodeNote]:
     """Yield a note for each line with new work, unless it has a finding. `reported` is the cited code that changes."""
-    works = manifests.change.new_work(head.locator, manifests.own_names, manifests.comparison.request.exclude)
+    works = manifests.code.new_work(head.locator, manifests.own_names, manifests.change.context.request.exclude)
     # An existing citation doesn't cover a new retry around its code.
     spans = [span for span, _ in manifests.new_citations()] if works else []
     # A payment is a write too, and each line is named once.
@@ -50,5 +50,5 @@ def _is_already_reported(work: WorkInCode, reported: EditedCitation | UnlocatedC
 
 def _is_imported_schedule(work: WorkInCode, manifests: CitingManifests) -> bool:
     """Return whether the work is in a deployment file that a live manifest reads, like a CronJob."""
-    drafts = manifests.comparison.after.drafts.values()
+    drafts = manifests.change.after.drafts.values()
     return not work.file.language.is_source and any(manifests.shown(work.file.path) in draft.files for draft in drafts)

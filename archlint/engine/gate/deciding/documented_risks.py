@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator
 from functools import cache, cached_property
 from typing import TYPE_CHECKING
 
@@ -15,28 +15,21 @@ from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
-    from archlint.engine.gate.edits.edited_sides import BaseAndHead
     from archlint.engine.gate.matching.systems import SystemPair
-    from archlint.engine.request import Request
-    from archlint.files.revision import Difference
+    from archlint.engine.gate.revision_pair import RevisionPair
 
 _ATTEMPTS = ("retries", "attempts")
 
 
 class DocumentedRisks:
-    """The findings that follow from filled-in blanks. The `changes` start from `sides.before_with_new_facts`."""
+    """The findings that follow from newly declared values. Its diffs start from the documented base."""
 
-    def __init__(
-        self,
-        sides: BaseAndHead,
-        changes: Mapping[SystemPair, Sequence[ChangedField]],
-        request: Request,
-        revision: Difference,
-    ) -> None:
-        self._sides = sides
-        self._revision = revision
-        self._request = request
-        self._changes = changes
+    def __init__(self, change: RevisionPair) -> None:
+        self._change = change
+        self._revision = change.context.revision
+        self._request = change.context.request
+        names = (pair.name for pair in change.edits.pairs_with_edited_manifest)
+        self._changes = {pair: change.edits.diff(pair) for pair in map(change.matching.pair, names)}
         self._matching_with = cache(self._match_with)
 
     def __contains__(self, finding: ReportedFinding) -> bool:
@@ -124,8 +117,8 @@ class DocumentedRisks:
 
     def _match_with(self, values: tuple[ChangedField, ...]) -> Matching | None:
         """Check the base with these values written into it, and match its findings with the head's."""
-        before = self._sides.before_with(list(as_base_rewrites(values)))
-        return Matching(before, self._sides.after) if before else None
+        before = self._change.before_with(list(as_base_rewrites(values)))
+        return self._change.match(before, self._change.after) if before else None
 
 
 def _attempts_in(field: ChangedField) -> Iterator[ChangedField]:

@@ -2,40 +2,41 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.results import EvidenceRow
 from archlint.engine.gate.matching.risks import is_worse_for_gate
-from archlint.engine.suppression.admission import is_filled_in
+from archlint.engine.gate.suppression.diff import SuppressionDiff
 from archlint.manifest.text.credentials import without_credentials
 from archlint.plugin import INFO, Trait
 from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report, ReportedFinding
-    from archlint.engine.gate.deciding.new_findings import Comparison
+    from archlint.engine.gate.deciding.new_findings import NewFindings
     from archlint.engine.gate.matching.findings import Matching
+    from archlint.engine.gate.revision_pair import RevisionPair
 
 
-def narrow_shared_acceptances(comparison: Comparison) -> None:
-    """Unsuppress the new findings whose ignore or waiver was written for another environment or place."""
-    report = comparison.after.report
-    if any(finding.suppressed for finding in report.findings):
-        comparison.set_findings(_narrowed_if_new(finding, comparison) for finding in report.findings)
-    if any(finding.suppressed for finding in report.subsumed):
-        subsumed = tuple(_narrowed_if_new(finding, comparison) for finding in report.subsumed)
-        comparison.after.report = replace(comparison.after.report, subsumed=subsumed)
+def with_narrowed_suppressions(report: Report, new_findings: NewFindings) -> Report:
+    """Return the report without the ignores and waivers of new findings that were written for another place."""
+
+    def narrowed(finding: ReportedFinding) -> ReportedFinding:
+        if finding.suppressed is None:
+            return finding
+        change = new_findings.change
+        shown = _without_shared_acceptance(_without_existing_ignore(finding, change), change)
+        return shown if shown is not finding and new_findings.is_new(shown) else finding
+
+    if not any(finding.suppressed for finding in report.with_subsumed):
+        return report
+    findings = tuple(map(narrowed, report.findings))
+    return replace(report, findings=findings, subsumed=tuple(map(narrowed, report.subsumed)))
 
 
-def _narrowed_if_new(finding: ReportedFinding, comparison: Comparison) -> ReportedFinding:
-    """Return a new finding without an ignore or waiver that wasn't written for it, and any other one unchanged."""
-    narrowed = _without_shared_acceptance(_without_existing_ignore(finding, comparison), comparison)
-    return narrowed if narrowed is not finding and comparison.is_new(narrowed) else finding
-
-
-def _without_existing_ignore(finding: ReportedFinding, change: Comparison) -> ReportedFinding:
+def _without_existing_ignore(finding: ReportedFinding, change: RevisionPair) -> ReportedFinding:
     """Return the finding unsuppressed if it is only covered by an existing ignore that was meant for another risk."""
     accepted = finding.suppressed
     if accepted is None or accepted.by != "inline" or accepted.is_new:
@@ -59,13 +60,13 @@ def _without_existing_ignore(finding: ReportedFinding, change: Comparison) -> Re
     return _unsuppressed(finding, "ignored", change)
 
 
-def _duplicates_another_write(finding: ReportedFinding, change: Comparison) -> bool:
+def _duplicates_another_write(finding: ReportedFinding, change: RevisionPair) -> bool:
     if Trait.DUPLICATE_WRITE not in finding.traits:
         return False
     return any(affected.is_write for affected in change.matching_as_written.newly_affected(finding))
 
 
-def _shares_line_with_old_finding(finding: ReportedFinding, change: Comparison) -> bool:
+def _shares_line_with_old_finding(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the finding's line in a manifest already had another finding of this check.
 
     That may be for another item of a list in brackets, or for another fault that is reported at the same field.
@@ -82,28 +83,28 @@ def _shares_line_with_old_finding(finding: ReportedFinding, change: Comparison) 
     )
 
 
-def _new_reason_at(finding: ReportedFinding, change: Comparison) -> str:
+def _new_reason_at(finding: ReportedFinding, change: RevisionPair) -> str:
     """Return the reason of the ignore that the change adds at the finding's line, or "" if there is none."""
     from archlint.engine.suppression.ignore_syntax import written_ignores
 
-    if not change.request.allow_new_ignores:
+    if not change.context.request.allow_new_ignores:
         return ""
-    for ignore in written_ignores(change.file(finding.file).new):
+    for ignore in written_ignores(change.context.file(finding.file).new):
         is_here = ignore.acts_on == finding.place.line and ignore.is_for(finding)
-        if is_here and _adds_reason(change, finding.file, ignore.reason):
+        if is_here and change.analysis(SuppressionDiff).adds_reason(finding.file, ignore.reason):
             return without_credentials(ignore.reason)
     return ""
 
 
-def _unsuppressed(finding: ReportedFinding, label: str, change: Comparison, advice: str = "") -> ReportedFinding:
+def _unsuppressed(finding: ReportedFinding, label: str, change: RevisionPair, advice: str = "") -> ReportedFinding:
     """Return the finding unsuppressed, with an evidence row on how far its ignore or waiver reaches."""
-    base = change.revision.revision
+    base = change.context.revision.revision
     row = EvidenceRow(label, f"only for what had this risk at {base}", "", f"only where the risk existed at {base}")
     evidence = (*finding.evidence, row)
     return replace(finding, suppressed=None, evidence=evidence, hint=f"{finding.hint} {advice}".strip())
 
 
-def _without_shared_acceptance(finding: ReportedFinding, change: Comparison) -> ReportedFinding:
+def _without_shared_acceptance(finding: ReportedFinding, change: RevisionPair) -> ReportedFinding:
     """Unsuppress a new finding whose existing ignore or waiver is shared with other environments or projects."""
     accepted = finding.suppressed
     if accepted is None or not accepted.shared_in or finding.fingerprint in change.matching_as_written.old:
@@ -115,50 +116,44 @@ def _without_shared_acceptance(finding: ReportedFinding, change: Comparison) -> 
         label = "waived"
         advice = f"To suppress it here too, add '{production or 'production'}' to the waiver's `productions`."
     else:
-        if change.request.allow_new_ignores and _adds_reason(change, accepted.shared_in, accepted.reason):
+        if change.context.request.allow_new_ignores and change.analysis(SuppressionDiff).adds_reason(
+            accepted.shared_in, accepted.reason
+        ):
             return replace(finding, suppressed=replace(accepted, is_new=True))
         label = "ignored"
         advice = f"The ignore in {accepted.shared_in} doesn't extend to new findings."
     return _unsuppressed(finding, label, change, advice)
 
 
-def _adds_reason(change: Comparison, name: str, reason: str | None) -> bool:
-    """Return whether the change writes an ignore with this reason into the file."""
-    if reason is None or not is_filled_in(reason):
-        return False
-    file = change.file(name)
-    count_before = sum("archlint:" in line and reason in line for line in file.old)
-    count_after = sum("archlint:" in line and reason in line for line in file.new)
-    return count_after > count_before
+def with_followed_suppressions(report: Report, change: RevisionPair) -> Report:
+    """Return the report in which moved ignores aren't new, and findings on newly unused suppressions are info."""
+    matching = change.matching_as_written
+    findings = report.findings
+    if report.newly_accepted:
+        findings = tuple(_as_accepted_before(finding, matching) for finding in findings)
+    if unused := _newly_unused(findings, matching):
+        findings = _with_displaced_suppressions(findings, unused, matching)
+        findings = _with_unused_as_info(findings, change.before.report, matching)
+    return replace(report, findings=findings)
 
 
-def follow_existing_suppressions(comparison: Comparison) -> None:
-    """Keep moved ignores from counting as new, and downgrade findings on newly unused ignores and waivers to info."""
-    matching = comparison.matching_as_written
-    if comparison.after.report.newly_accepted:
-        comparison.set_findings(_as_accepted_before(finding, matching) for finding in comparison.after.report.findings)
-    _keep_displaced_acceptances(comparison)
-    comparison.after.report = _with_unused_as_info(comparison.after.report, comparison.before.report, matching)
-
-
-def _keep_displaced_acceptances(comparison: Comparison) -> None:
+def _with_displaced_suppressions(
+    findings: Sequence[ReportedFinding], unused: Sequence[ReportedFinding], matching: Matching
+) -> tuple[ReportedFinding, ...]:
     """Keep the finding on a zone or host outage suppressed if it is now reported at another component.
 
-    Its ignore or waiver then shows up as unused, which proves that the change hasn't deleted it.
+    Its ignore or waiver then shows up as `unused`, which proves that the change hasn't deleted it.
     """
-    findings = comparison.after.report.findings
-    matching = comparison.matching_as_written
-    unused = {(finding.system, accepted_name(finding)) for finding in _newly_unused(findings, matching)}
+    unused_names = {(finding.system, accepted_name(finding)) for finding in unused}
 
     def with_old_acceptance(finding: ReportedFinding) -> ReportedFinding:
         old = _accepted_at_other_component(finding, matching)
         if old is None or finding.suppressed or is_worse_for_gate(finding, old):
             return finding
-        is_still_written = any((finding.system, name) in unused for name in old.names)
+        is_still_written = any((finding.system, name) in unused_names for name in old.names)
         return replace(finding, suppressed=old.suppressed) if is_still_written else finding
 
-    if unused:
-        comparison.set_findings(map(with_old_acceptance, findings))
+    return tuple(map(with_old_acceptance, findings))
 
 
 def _accepted_at_other_component(finding: ReportedFinding, matching: Matching) -> ReportedFinding | None:
@@ -189,18 +184,17 @@ def _as_accepted_before(finding: ReportedFinding, matching: Matching) -> Reporte
     return finding
 
 
-def _with_unused_as_info(report: Report, base_report: Report, matching: Matching) -> Report:
+def _with_unused_as_info(
+    findings: Sequence[ReportedFinding], base_report: Report, matching: Matching
+) -> tuple[ReportedFinding, ...]:
     """Downgrade the findings on newly unused ignores and waivers to info, if their risk is gone or has moved."""
-    unused = _newly_unused(report.findings, matching)
-    if not unused:
-        return report
-    displaced = filter(None, (_accepted_at_other_component(finding, matching) for finding in report.findings))
+    unused = _newly_unused(findings, matching)
+    displaced = filter(None, (_accepted_at_other_component(finding, matching) for finding in findings))
     gone_or_moved = (*_no_longer_accepted(base_report, matching), *displaced)
     # An ignore or waiver may name a check, or a finding's key such as a limit.
     obsolete_names = {name for old in gone_or_moved for name in (*old.names, old.key)}
     lowered = {id(finding) for finding in unused if accepted_name(finding) in obsolete_names}
-    findings = (replace(finding, severity=INFO) if id(finding) in lowered else finding for finding in report.findings)
-    return replace(report, findings=tuple(findings))
+    return tuple(replace(finding, severity=INFO) if id(finding) in lowered else finding for finding in findings)
 
 
 def _no_longer_accepted(base_report: Report, matching: Matching) -> Iterator[ReportedFinding]:

@@ -21,30 +21,28 @@ from archlint.plugin import Trait
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report, ReportedFinding
-    from archlint.engine.gate.deciding.lost_parts import LostParts
     from archlint.engine.gate.edits.causes import Edits
-    from archlint.engine.gate.edits.edited_sides import BaseAndHead
+    from archlint.engine.gate.revision_pair import RevisionPair
 
 
 class Repairs:
     """Tells the findings that are fixed from those that are only gone."""
 
-    def __init__(
-        self,
-        sides: BaseAndHead,
-        matching: Matching,
-        edits: Callable[[str], Edits],
-        parts: Callable[[str], LostParts],
-        weakened_in_manifests: Callable[[], set[tuple[str, str]]],
-    ) -> None:
-        self._sides = sides
-        self._matching = matching
-        self._edits = edits
-        self._parts = parts
-        # Collect these now, because repeated weakenings are later dropped from the report.
-        weakened_in_files = _weakened_components(self._sides.after.report.findings)
-        self._weakened = cache(lambda: weakened_in_files | weakened_in_manifests())
+    def __init__(self, change: RevisionPair) -> None:
+        self._change = change
+        self._matching = change.matching
+        self._edits = change.causes
         self._retirement = cache(lambda system: Retirement(self._matching.pair(system), self._edits(system).fields))
+
+    @cached_property
+    def _weakened(self) -> set[tuple[str, str]]:
+        """Return the system and name of each component or topic whose safeguards the change weakens."""
+        weakened = _weakened_components(self._change.after.report.findings)
+        if declared := [edit for edit in self._change.edits.declared if edit.has_effect("weakened")]:
+            from archlint.engine.gate.edits.advised import is_advised
+
+            weakened |= {(edit.pair.name, edit.component) for edit in declared if not is_advised(edit, self._matching)}
+        return weakened
 
     def is_fixed(self, old: ReportedFinding) -> bool:
         """Return whether an old finding is cleared, and not only because its work was deleted or switched off."""
@@ -52,21 +50,21 @@ class Repairs:
             return False
         if old.code in MANIFEST_ERRORS:
             # The base files with the head manifest may have errors that no commit had.
-            return any(old.fingerprint == real.fingerprint for real in self._sides.before.report.findings)
+            return any(old.fingerprint == real.fingerprint for real in self._change.before.report.findings)
         return not (self._is_gone_with_retired_work(old) or self._rests_on_base_guess(old))
 
     def _rests_on_base_guess(self, old: ReportedFinding) -> bool:
         """Return whether the base finding disappears when the base uses the entry points guessed for the head."""
-        side = self._sides.before_with_new_entries
+        side = self._change.copies.before_with_new_entries
         return side is not None and all(old.fingerprint != other.fingerprint for other in side.report.findings)
 
     def is_cleared(self, old: ReportedFinding) -> bool:
         """Return whether an old finding is gone, its check ran again, and no weaker safeguard may be the reason."""
         # A finding on the manifest's completeness disappears when any further value is set, even a bad one.
-        if not self._matching.is_gone(old) or old.code in self._sides.before.report.codes_visiting(EVALUATION):
+        if not self._matching.is_gone(old) or old.code in self._change.before.report.codes_visiting(EVALUATION):
             return False
         if old.code in MANIFEST_ERRORS:  # these have no check, so it's enough that the file was read again
-            return old.file in self._sides.after.report.sources
+            return old.file in self._change.after.report.sources
         pair = self._matching.pair_of(old)
         if not self._was_checked_again(old, pair.name):
             return False
@@ -74,7 +72,7 @@ class Repairs:
 
     def _was_checked_again(self, old: ReportedFinding, system: str) -> bool:
         """Return whether the finding's check could evaluate as much in the head as in the base."""
-        report = self._sides.after.report
+        report = self._change.after.report
         if system not in report.scope.systems or old.fingerprint in self._gone_with_removed_demands:
             return False
         if any(fault.name == old.code for fault in report.faults):
@@ -86,13 +84,13 @@ class Repairs:
         # A sum over all components, such as the cost, falls when one component's value is removed.
         if old.path.startswith("system.") and any(name == system for _, name, _ in report.scope.undecided([old.code])):
             return False
-        has_new_errors = len(report.source_errors) > len(self._sides.before.report.source_errors)
-        return not (has_new_errors or self._parts(system).sees_less)
+        has_new_errors = len(report.source_errors) > len(self._change.before.report.source_errors)
+        return not (has_new_errors or self._change.coverage(system).sees_less)
 
     def _may_follow_from_weakening(self, old: ReportedFinding) -> bool:
         """Return whether an old finding may be gone only because the change weakens a safeguard."""
         pair = self._matching.pair_of(old)
-        weakened = {name for system, name in self._weakened() if system == pair.name}
+        weakened = {name for system, name in self._weakened if system == pair.name}
         if not weakened:
             return False
         component = pair.renamed(old.component)
@@ -129,9 +127,9 @@ class Repairs:
     @cached_property
     def _gone_with_removed_demands(self) -> set[str]:
         """Return the fingerprints of old findings that would remain if the manifest kept the removed facts."""
-        if self._sides.after_with_old_demands is None:
+        if self._change.copies.after_with_old_demands is None:
             return set()
-        matching = Matching(self._sides.before_with_new_facts, self._sides.after_with_old_demands)
+        matching = self._change.match(self._change.before_with_new_facts, self._change.copies.after_with_old_demands)
         return {finding.fingerprint for finding in matching.old.values()}
 
     @cached_property
@@ -140,16 +138,16 @@ class Repairs:
 
         The keys are base fingerprints. Each value is that finding in a copy of the head with the old values restored.
         """
-        with_old_values = self._sides.after_with_old_values
+        with_old_values = self._change.copies.after_with_old_values
         if with_old_values is None or not self._matching.gone:
             return {}
-        matching = Matching(self._sides.before_with_new_facts, with_old_values)
+        matching = self._change.match(self._change.before_with_new_facts, with_old_values)
         trial_findings = with_old_values.report.with_subsumed
         restored = {
             old.fingerprint: finding for finding in trial_findings if (old := matching.old.get(finding.fingerprint))
         }
         # If the old values do not fit the new manifest, nothing shows that a finding is gone without them.
-        invalid_systems = self._sides.after.report.scope.systems - with_old_values.report.scope.systems
+        invalid_systems = self._change.after.report.scope.systems - with_old_values.report.scope.systems
         return {
             old.fingerprint: restored.get(old.fingerprint, old)
             for old in self._matching.gone
@@ -159,7 +157,7 @@ class Repairs:
     @cached_property
     def no_longer_checked(self) -> list[ReportedFinding]:
         """Return the old findings that are gone only because their check now misses a value."""
-        return list(_findings_missing_a_value(self._matching, self._sides.after.report, self._edits))
+        return list(_findings_missing_a_value(self._matching, self._change.after.report, self._edits))
 
 
 def _weakened_components(findings: Iterable[ReportedFinding]) -> set[tuple[str, str]]:

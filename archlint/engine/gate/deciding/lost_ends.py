@@ -2,21 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import COMPONENT, fingerprint, route_steps
 from archlint.engine.findings.places import route_of
-from archlint.engine.gate.deciding.hidden_findings import findings_on, line_origin
+from archlint.engine.gate.deciding.check_runs import ChangeCheckRun, line_origin, run_change_checks
 from archlint.engine.gate.matching.parts import SystemPart
 from archlint.production.edited_fields import EditedField
 from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
-    from archlint.engine.gate.deciding.new_findings import Comparison
     from archlint.engine.gate.loading.versions import Version
     from archlint.engine.gate.matching.systems import SystemPair
+    from archlint.engine.gate.revision_pair import RevisionPair
     from archlint.engine.trials import LinkedManifests
     from archlint.system.elements import Component, Consume, Flow, Publish, System
 
@@ -42,10 +42,10 @@ def component_now(old: Component, pair: SystemPair, systems: Mapping[str, System
     return system.components.get(part.name) if system else None
 
 
-def findings_at_link(
-    comparison: Comparison, pair: SystemPair, link: Publish | Consume, effect: str, topic: str, other_ends: str
-) -> Iterator[ReportedFinding]:
-    """Yield the findings on a lost publisher or consumer, placed at the edit that removes or stops `link`.
+def run_at_link(
+    change: RevisionPair, pair: SystemPair, link: Publish | Consume, effect: str, topic: str, other_ends: str
+) -> ChangeCheckRun:
+    """Run the checks on a lost publisher or consumer, and place the findings at the edit that removes or stops `link`.
 
     `effect` says which end the topic lost, and `other_ends` names the components that still use the topic.
     """
@@ -53,7 +53,7 @@ def findings_at_link(
     component_name = str(link.path[1])
     list_name = str(link.path[-2])  # `publishes` or `consumes`
     subject = EditedField(
-        at=line_origin(comparison, manifest, 1),
+        at=line_origin(change, manifest, 1),
         effect=effect,
         name=topic,
         field=list_name,
@@ -64,16 +64,17 @@ def findings_at_link(
     )
     route = route_of(link)
     head_route = pair.moved(route_steps(route))
-    for finding in findings_on(comparison, (subject,), pair.name, manifest, topic):
+
+    def placed(finding: ReportedFinding) -> ReportedFinding:
         # If the link itself isn't edited, its component was stopped, so show that component's edits.
-        system_edits = comparison.edits(pair.name)
+        system_edits = change.causes(pair.name)
         edits = system_edits.at_routes([head_route], finding) or system_edits.at_routes([head_route[:2]], finding)
         declared_at = pair.new.line_of(link.path) if pair.new else None
         candidate_lines = [*((edit.file, edit.line) for edit in edits), declared_at or (manifest, 1)]
         line = next((line for file, line in candidate_lines if file == manifest), 1)
-        yield replace(
+        return replace(
             finding,
-            place=line_origin(comparison, manifest, line).place,
+            place=line_origin(change, manifest, line).place,
             excerpt=None if pair.new else "",
             path=route,
             component=pair.renamed(component_name),
@@ -81,3 +82,6 @@ def findings_at_link(
             key=topic,
             edits=edits,
         )
+
+    run = run_change_checks(change, (subject,), pair.name, manifest, topic)
+    return run.with_findings(map(placed, run.findings))

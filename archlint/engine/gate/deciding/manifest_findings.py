@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import fingerprint, route_steps
 from archlint.engine.findings.results import Edit
-from archlint.engine.gate.deciding.hidden_findings import findings_on, line_origin
+from archlint.engine.gate.deciding.check_runs import ChangeCheckRun, line_origin, run_change_checks
+from archlint.engine.gate.deciding.hidden_findings import hiding_manifests
+from archlint.engine.gate.edits.advised import is_advised
 from archlint.engine.gate.edits.fields import rollback_of
 from archlint.engine.gate.edits.lines import common_prefix_length
 from archlint.engine.gate.loading.values import as_text
-from archlint.engine.gate.matching.findings import Matching
 from archlint.production.blind_spots import LessStated, OriginsLine
 from archlint.production.changes import Revisions
 from archlint.production.edited_fields import EditedField
@@ -21,28 +22,28 @@ from archlint.records import replace
 if TYPE_CHECKING:
     from archlint.engine.findings.listed_edits import ListedEdit
     from archlint.engine.findings.results import ReportedFinding
-    from archlint.engine.gate.deciding.new_findings import Comparison
+    from archlint.engine.gate.deciding.new_findings import NewFindings
     from archlint.engine.gate.edits.classified_edits import ClassifiedEdit
 
 _Group = tuple["ListedEdit", list["ClassifiedEdit"]]
 
 
 class ManifestFindings:
-    """Runs the checks of changes on a comparison's manifest edits."""
+    """Runs the checks of changes on the manifest edits of a change."""
 
-    def __init__(self, comparison: Comparison) -> None:
-        self._comparison = comparison
-        self._edits = comparison.sides.edits
+    def __init__(self, new_findings: NewFindings) -> None:
+        self._new_findings = new_findings
+        self._change = new_findings.change
+        self._edits = new_findings.change.edits
 
-    def findings(self, reported: Container[str]) -> list[ReportedFinding]:
-        """Return the findings on manifest edits. `reported` are the manifests already reported for hiding a risk."""
-        return [*self.on_edited_fields(), *self._on_hidden_risks(reported)]
+    def runs(self) -> list[ChangeCheckRun]:
+        return [*self.on_edited_fields(), *self._on_hidden_risks()]
 
-    def on_edited_fields(self) -> Iterator[ReportedFinding]:
-        """Yield the findings on edits that weaken a safeguard, cut a limit or replace a key."""
+    def on_edited_fields(self) -> Iterator[ChangeCheckRun]:
+        """Yield a run for each edit that weakens a safeguard, cuts a limit or replaces a key."""
         risky_edits = [edit for edit in self._edits.declared if edit.has_effect("weakened", "cut", "replaced")]
-        groups = self._comparison.edit_list.grouped(
-            edit for edit in risky_edits if not self._comparison.is_advised(edit)
+        groups = self._change.edit_list.grouped(
+            edit for edit in risky_edits if not is_advised(edit, self._change.matching)
         )
         risk_messages = self._risks_with_worst_values(groups)
         for listed, edits in groups:
@@ -52,14 +53,14 @@ class ManifestFindings:
                 continue
             subject = self._subject(listed, edits[0], risk_messages.get(listed, ""))
             no_deployment_files = Revisions(Production(), Production())
-            yield from self._run_checks_on(listed, edits[0], subject, no_deployment_files)
+            yield self._run_checks_on(listed, edits[0], subject, no_deployment_files)
 
     def _subject(self, listed: ListedEdit, edit: ClassifiedEdit, shown: str) -> EditedField:
         """Return the edit as a subject for checks. `shown` is the message that its worst value causes, or ""."""
         assert edit.effect is not None
         worst = ", ".join(f"`{'.'.join((listed.field, *keys))}: {as_text(data)}`" for keys, data in edit.effect.worst)
         return EditedField(
-            at=line_origin(self._comparison, listed.file, listed.line),
+            at=line_origin(self._change, listed.file, listed.line),
             effect=edit.effect.kind,
             name=edit.effect.name,
             field=listed.field,
@@ -90,38 +91,38 @@ class ManifestFindings:
 
     def _findings_with_worst_values(self, deletions: Sequence[ClassifiedEdit]) -> Iterator[ReportedFinding]:
         """Yield the new findings that appear if these safeguards are disabled, but not with their old values."""
-        sides = self._comparison.sides
-        with_worst_values = sides.after_with(self._edits.old_values(worst=deletions))
-        if with_worst_values is None or sides.after_with_old_values is None:
+        change = self._change
+        with_worst_values = change.after_with(self._edits.old_values(worst=deletions))
+        if with_worst_values is None or change.copies.after_with_old_values is None:
             return
-        old_to_worst = Matching(sides.after_with_old_values, with_worst_values)
-        for finding in self._comparison.new_only_in(with_worst_values):
+        old_to_worst = change.match(change.copies.after_with_old_values, with_worst_values)
+        for finding in self._new_findings.only_in(with_worst_values):
             if not old_to_worst.existed_before(finding):
                 yield finding
 
-    def _on_hidden_risks(self, reported: Container[str]) -> Iterator[ReportedFinding]:
-        """Yield a finding for each edit that hides a risk which the same change adds.
+    def _on_hidden_risks(self) -> Iterator[ChangeCheckRun]:
+        """Yield a run for each edit that hides a risk which the same change adds.
 
-        Such a risk appears once deleted and relaxed values are restored. The manifests in `reported` are skipped.
+        Such a risk appears once deleted and relaxed values are restored.
         """
-        comparison = self._comparison
+        change = self._change
         messages: dict[ListedEdit, list[str]] = {}
         hiding: dict[ListedEdit, list[ClassifiedEdit]] = {}
-        with_old_values = comparison.sides.after_with_old_values
+        with_old_values = change.copies.after_with_old_values
         if not with_old_values:
             return
-        for finding in comparison.new_only_in(with_old_values):
-            edits = comparison.edits_that_remove_finding(finding)
-            listed, _ = comparison.edit_list.grouped(edits)[0]
+        for finding in self._new_findings.only_in(with_old_values):
+            edits = change.edits_that_remove_finding(finding)
+            listed, _ = change.edit_list.grouped(edits)[0]
             messages.setdefault(listed, []).append(finding.message)
             hiding.setdefault(listed, []).extend(edits)
         if not hiding:
             return
         for listed, origins in self._origin_lines(hiding):
-            if listed.file not in reported:
-                at = line_origin(comparison, listed.file, listed.line)
+            if listed.file not in hiding_manifests(change):  # those are already reported
+                at = line_origin(change, listed.file, listed.line)
                 subject = LessStated(at, tuple(messages[listed]), listed.text, origins)
-                yield from self._run_checks_on(listed, hiding[listed][0], subject)
+                yield self._run_checks_on(listed, hiding[listed][0], subject)
 
     def _origin_lines(
         self, hiding: Mapping[ListedEdit, Sequence[ClassifiedEdit]]
@@ -140,23 +141,24 @@ class ManifestFindings:
             unblamed = []
         for listed, edits in hiding.items():
             values = measurable_values(*edits, *unblamed) if measurable_values(edits[0]) else []
-            yield listed, measured_origin_lines(values, self._comparison.request.today)
+            yield listed, measured_origin_lines(values, self._change.context.request.today)
 
     def _hide_a_risk(self, edits: Sequence[ClassifiedEdit]) -> bool:
         """Return whether reverting these edits together reveals a new warning or error."""
-        reverted = self._comparison.sides.after_with([rollback_of(edit.change, edit.pair) for edit in edits])
-        return reverted is not None and bool(self._comparison.new_only_in(reverted))
+        reverted = self._change.after_with([rollback_of(edit.change, edit.pair) for edit in edits])
+        return reverted is not None and bool(self._new_findings.only_in(reverted))
 
-    def _run_checks_on(self, listed: ListedEdit, edit: ClassifiedEdit, *arguments: object) -> Iterator[ReportedFinding]:
-        """Run the checks of changes with these arguments, and yield their findings placed at the edited field."""
+    def _run_checks_on(self, listed: ListedEdit, edit: ClassifiedEdit, *arguments: object) -> ChangeCheckRun:
+        """Run the checks of changes with these arguments, and return their findings placed at the edited field."""
         version = edit.change.location.version
         document = version.document
         # Several owners only share an edit if it comes from one line of `defaults`.
         is_in_defaults = listed.other_owners and edit.change.new is None
         path = ("defaults",) if is_in_defaults else version.written_path(edit.change.location.path)
         shown_edit = Edit(listed.file, listed.line, listed.field or listed.owner, listed.before or "")
-        for finding in findings_on(self._comparison, arguments, edit.pair.name, document.name, listed.path):
-            yield replace(
+        run = run_change_checks(self._change, arguments, edit.pair.name, document.name, listed.path)
+        return run.with_findings(
+            replace(
                 finding,
                 file=document.name,
                 place=document.spans.place_of(path, "key"),
@@ -166,6 +168,8 @@ class ManifestFindings:
                 fingerprint=fingerprint(finding.code, edit.pair.name, listed.path, listed.field),
                 edits=(shown_edit,),
             )
+            for finding in run.findings
+        )
 
 
 def _nearness(edit: ClassifiedEdit, finding: ReportedFinding) -> int:

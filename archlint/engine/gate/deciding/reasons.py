@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.between_systems import subject_of, target_in_other_system
 from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
 from archlint.engine.findings.priority import LOSS_OF_DATA, is_practice
+from archlint.engine.gate.deciding.fixed_findings import Repairs
 from archlint.engine.gate.matching.risks import (
     has_less_exposure,
     has_more_room,
@@ -34,8 +35,9 @@ from archlint.system.elements import Component
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
-    from archlint.engine.gate.deciding.change import CheckedChange
+    from archlint.engine.gate.deciding.documented_risks import DocumentedRisks
     from archlint.engine.gate.edits.fields import ChangedField
+    from archlint.engine.gate.revision_pair import RevisionPair
     from archlint.production.changes import Revisions
     from archlint.production.identity import Address
     from archlint.production.model import Production
@@ -48,7 +50,8 @@ class Reason:
     """One reason why a finding is not new. `sentence` is what reports say."""
 
     sentence: str
-    applies: Callable[[ReportedFinding, CheckedChange], bool]
+    applies: Callable[[ReportedFinding, RevisionPair], bool] | None
+    """None for the reason that needs the other parents of a merge. The caller of `why_not_new` decides that one."""
     is_listed: bool = True
     """Whether reports list it as "Not new". Then only more severe findings of its component count as fixed."""
     is_rest_of_fixed: bool = False
@@ -59,33 +62,34 @@ class Reason:
     """Whether the verdict counts the finding, and a reviewer is asked to confirm it."""
 
 
-def _existed_before(finding: ReportedFinding, change: CheckedChange) -> bool:
+def _existed_before(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the base revision, as it was written, had the finding and it is no worse now."""
     return change.matching_as_written.existed_before(finding) and not change.matching.newly_affected(finding)
 
 
-def _only_reaches_more_flows(finding: ReportedFinding, change: CheckedChange) -> bool:
+def _only_reaches_more_flows(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the finding is no worse, except that it reaches more flows in a way that doesn't block."""
     # `_existed_before` is tried first, and takes the existing findings that affect no new flow.
     return change.matching_as_written.existed_before(finding)
 
 
-def _has_same_facts(finding: ReportedFinding, change: CheckedChange) -> bool:
+def _has_same_facts(finding: ReportedFinding, change: RevisionPair) -> bool:
     return change.differs_only_by_form(finding)
 
 
-def _is_merged(finding: ReportedFinding, change: CheckedChange) -> bool:
-    """Return whether the finding is not new for another parent of the merge."""
-    return finding.fingerprint in change.in_other_parents
-
-
-def _is_in_first_manifest(finding: ReportedFinding, change: CheckedChange) -> bool:
+def _is_in_first_manifest(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the finding comes with the team's first manifest, a plain one, and harms no other system."""
     is_plain = change.matching.pair(finding.system).new_draft is None
-    return change.adds_first_manifest and is_plain and not _is_harm_of_new_system(finding, change)
+    return is_plain and change.analysis(_adds_first_manifest) and not _is_harm_of_new_system(finding, change)
 
 
-def _follows_from_new_facts(finding: ReportedFinding, change: CheckedChange) -> bool:
+def _adds_first_manifest(change: RevisionPair) -> bool:
+    request = change.context.request
+    had_manifests = request.others.replaced or any(not source.is_other for source in change.before.sources)
+    return not had_manifests and request.allow_new_ignores
+
+
+def _follows_from_new_facts(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the base files would have had the finding with the facts that the change adds."""
     is_first_live_manifest = change.matching_as_written.pair(finding.system).old_draft is None
     # A finding without harm is a mistake in the manifest itself. It is new, unless the whole manifest is.
@@ -97,17 +101,26 @@ def _follows_from_new_facts(finding: ReportedFinding, change: CheckedChange) -> 
     return not _is_harm_of_new_system(finding, change)
 
 
-def _follows_from_blanks(finding: ReportedFinding, change: CheckedChange) -> bool:
+def _follows_from_blanks(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the finding only appears because the change declares fields that were unset."""
     # A new safeguard fills in a blank too, but what remains after it is a partial fix.
     # It is left to `_is_left_by_repair`, so that the report shows the fix.
-    return finding in (change.documented_risks or ()) and not _is_left_by_repair(finding, change)
+    return finding in (documented_risks_of(change) or ()) and not _is_left_by_repair(finding, change)
 
 
-def _is_harm_of_new_system(finding: ReportedFinding, change: CheckedChange) -> bool:
+def documented_risks_of(change: RevisionPair) -> DocumentedRisks | None:
+    """Return the existing risks that newly set manifest fields only reveal, or None if no manifest is edited."""
+    if not change.edits.pairs_with_edited_manifest:
+        return None
+    from archlint.engine.gate.deciding.documented_risks import DocumentedRisks
+
+    return change.analysis(DocumentedRisks)
+
+
+def _is_harm_of_new_system(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the change adds a system, and another system suffers from the finding."""
-    edited_systems = {pair.name: pair for pair in change.sides.edits.pairs} if change.request.others.joined else {}
-    if change.sides.joined is None:
+    edited_systems = {pair.name: pair for pair in change.edits.pairs} if change.context.request.others.joined else {}
+    if change.joined is None:
         return False
     adds_system = any(pair.old is None for pair in edited_systems.values())
     if not adds_system:
@@ -116,7 +129,7 @@ def _is_harm_of_new_system(finding: ReportedFinding, change: CheckedChange) -> b
     if is_in_unedited_system:
         return True
 
-    workspace = change.sides.joined.after.workspace
+    workspace = change.joined.after.workspace
     subject = subject_of(finding, workspace)
     if finding.harm < LOSS_OF_DATA or not isinstance(subject, Component):
         return False
@@ -128,29 +141,28 @@ def _is_harm_of_new_system(finding: ReportedFinding, change: CheckedChange) -> b
     return any(related.file in other_files for related in finding.related)
 
 
-def _follows_from_other_guess(finding: ReportedFinding, change: CheckedChange) -> bool:
+def _follows_from_other_guess(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the base has the finding too when it is given the entry points guessed for the head."""
-    matching = change.matching_with_new_entries
-    return matching is not None and matching.existed_before(finding)
+    with_entries = change.copies.before_with_new_entries
+    return with_entries is not None and change.match(with_entries, change.after).existed_before(finding)
 
 
-def _is_left_by_repair(finding: ReportedFinding, change: CheckedChange) -> bool:
+def _is_left_by_repair(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the finding is the remainder of a worse one on its component that the change partly fixed."""
     if change.matching.has_blocking_new_harm(finding):
         return False
     base_findings = change.matching.old_findings_of(finding.system, finding.component) if finding.component else []
     was_in_base = finding.fingerprint in change.matching.old
+    fixed = change.analysis(Repairs)
     # 1. An exceeded limit is now only close to being reached.
     if same_limit := [before for before in base_findings if is_same_limit(finding, before)]:
         return not was_in_base and all(has_more_room(finding, old) for old in same_limit)
     # 2. An overloaded component gets more capacity, and now lacks only a margin.
     overloads = (before for before in base_findings if is_margin_of(finding, before) and not was_in_base)
-    if any(change.repairs.is_cleared(before) or change.matching.has_eased(before) for before in overloads):
+    if any(fixed.is_cleared(before) or change.matching.has_eased(before) for before in overloads):
         return True
     # 3. Adding a second instance turns an info finding into a warning.
-    if was_in_base and any(
-        is_milder_for_one_instance(finding, old) and change.repairs.is_cleared(old) for old in base_findings
-    ):
+    if was_in_base and any(is_milder_for_one_instance(finding, old) and fixed.is_cleared(old) for old in base_findings):
         return True
     # 4. A fixed finding was hiding it. That never applies to a mistake in the manifest itself.
     if finding.mistake or not finding.harm:
@@ -158,10 +170,10 @@ def _is_left_by_repair(finding: ReportedFinding, change: CheckedChange) -> bool:
     # An exposure that the base already reported wasn't hidden.
     if was_in_base and finding.exposure is not None:
         return False
-    return any(_was_masked_by(before, finding, change) for before in base_findings if change.repairs.is_cleared(before))
+    return any(_was_masked_by(before, finding, change) for before in base_findings if fixed.is_cleared(before))
 
 
-def _was_masked_by(fixed: ReportedFinding, finding: ReportedFinding, change: CheckedChange) -> bool:
+def _was_masked_by(fixed: ReportedFinding, finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether a fixed, worse finding was hiding this finding.
 
     Either both have the same cause, or the new finding has no exposure and its field is unchanged.
@@ -173,11 +185,11 @@ def _was_masked_by(fixed: ReportedFinding, finding: ReportedFinding, change: Che
         is_equally_urgent = (fixed.severity, fixed.priority) == (finding.severity, finding.priority)
         return was_worse or (is_equally_urgent and has_less_exposure(finding, fixed))
     return (
-        was_worse and finding.exposure is None and not change.edits(finding.system).touches(route_steps(finding.path))
+        was_worse and finding.exposure is None and not change.causes(finding.system).touches(route_steps(finding.path))
     )
 
 
-def _is_imported(finding: ReportedFinding, change: CheckedChange) -> bool:
+def _is_imported(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the finding is about a resource that the change only imports, so that it ran before."""
     pair = change.matching.pair(finding.system)
     if pair.revisions is None or pair.new_draft is None:
@@ -190,7 +202,7 @@ def _is_imported(finding: ReportedFinding, change: CheckedChange) -> bool:
     return any(pair.revisions.is_imported(address) for address in addresses if address)
 
 
-def _was_undecided(finding: ReportedFinding, change: CheckedChange) -> bool:
+def _was_undecided(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the base revision had the finding on a resource that may or may not have been deployed.
 
     Such a resource had an unresolved `count`, `for_each` or condition, and the base has a placeholder for it.
@@ -205,39 +217,39 @@ def _was_undecided(finding: ReportedFinding, change: CheckedChange) -> bool:
     )
 
 
-def _follows_from_lost_part(finding: ReportedFinding, change: CheckedChange) -> bool:
+def _follows_from_lost_part(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the finding appears only because a part of production is no longer read."""
-    parts = change.parts(finding.system)
+    parts = change.coverage(finding.system)
     is_about_the_change = finding.code in change.codes_of_changes
     if is_about_the_change:
         # An object only seems removed if its file has moved to a folder that isn't read.
         return finding.is_removed and parts.has_moved_aside(finding.file)
-    return bool(parts.lost) and all(map(parts.follows_from_lost, change.edits(finding.system).suspects(finding)))
+    return bool(parts.lost) and all(map(parts.follows_from_lost, change.causes(finding.system).suspects(finding)))
 
 
-def _was_unread(finding: ReportedFinding, change: CheckedChange) -> bool:
+def _was_unread(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the finding comes only from values in a part that the base revision could not read."""
-    parts = change.parts(finding.system)
+    parts = change.coverage(finding.system)
     if not parts.regained:
         return False
     from archlint.engine.gate.deciding.copied_parts import is_copied_in
 
-    edits = change.edits(finding.system).suspects(finding)
-    if is_copied_in(finding, change.matching.pair(finding.system), parts.regained, change.file):
+    edits = change.causes(finding.system).suspects(finding)
+    if is_copied_in(finding, change.matching.pair(finding.system), parts.regained, change.context.file):
         # The local copy of a remote chart or module isn't an edit, so drop the new values of added files.
-        edits = [edit for edit in edits if edit.before or change.file(edit.file).old]
+        edits = [edit for edit in edits if edit.before or change.context.file(edit.file).old]
     return all(map(parts.follows_from_regained, edits))
 
 
-def _was_unknown(finding: ReportedFinding, change: CheckedChange) -> bool:
+def _was_unknown(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the finding comes only from values that a variable or a function hid before."""
     pair = change.matching.pair(finding.system)
     if pair.revisions is None:
         return False
-    return change.edits(finding.system).only_become_known(finding)
+    return change.causes(finding.system).only_become_known(finding)
 
 
-def _follows_from_first_alarms(finding: ReportedFinding, change: CheckedChange) -> bool:
+def _follows_from_first_alarms(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether a missing alarm of an unchanged resource shows only because the change adds the first alarms."""
     # A missing alarm can be seen only in files that hold the monitoring.
     pair = change.matching.pair(finding.system)
@@ -267,18 +279,24 @@ def _is_unchanged(address: Address | None, revisions: Revisions) -> bool:
     return False
 
 
-def _is_unused(finding: ReportedFinding, change: CheckedChange) -> bool:
+def _is_unused(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the finding says that nothing uses a component, or is on an unchanged one that nothing uses now.
 
     An added component isn't excused, because its risks would no longer count as new when it is first used.
     """
     if Trait.UNUSED_COMPONENT in finding.traits:
         return True
-    is_unused = (finding.system, finding.component) in change.newly_unused
-    return is_unused and not change.edits(finding.system).touches((COMPONENT, finding.component.partition("/")[0]))
+    is_unused = (finding.system, finding.component) in change.analysis(_newly_unused)
+    return is_unused and not change.causes(finding.system).touches((COMPONENT, finding.component.partition("/")[0]))
 
 
-def _only_has_new_caller(finding: ReportedFinding, change: CheckedChange) -> bool:
+def _newly_unused(change: RevisionPair) -> set[tuple[str, str]]:
+    """Return the system and name of each component that is unused in the head, but wasn't in the base."""
+    unused = (finding for finding in change.after.report.findings if Trait.UNUSED_COMPONENT in finding.traits)
+    return {(finding.system, finding.component) for finding in unused if not change.matching.existed_before(finding)}
+
+
+def _only_has_new_caller(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether a missing practice got more severe only because its unchanged component has new users."""
     # A missing practice is info until a flow needs its component, and a draft finds flows automatically.
     before = change.matching.old.get(finding.fingerprint)
@@ -287,7 +305,7 @@ def _only_has_new_caller(finding: ReportedFinding, change: CheckedChange) -> boo
     if before is not None and has_less_exposure(before, finding):
         return False
     pair = change.matching.pair(finding.system)
-    edits = change.edits(finding.system)
+    edits = change.causes(finding.system)
     component_route = route_steps(finding.path)[:2]
     if edits.touches(component_route):
         return False
@@ -308,7 +326,7 @@ def _only_has_new_caller(finding: ReportedFinding, change: CheckedChange) -> boo
     return finding.component in behind_moved_entries(pair)
 
 
-def _already_lacked_practice(finding: ReportedFinding, change: CheckedChange) -> bool:
+def _already_lacked_practice(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether a workload always lacked this practice, and only more instances or a declared use expose that."""
     pair = change.matching.pair(finding.system)
     route = route_steps(finding.path)
@@ -320,7 +338,7 @@ def _already_lacked_practice(finding: ReportedFinding, change: CheckedChange) ->
         return False
 
     was_reported = finding.fingerprint in change.matching.old
-    edits = change.edits(finding.system)
+    edits = change.causes(finding.system)
     # A deployed object may have edits that no field shows, so only a base finding proves that it lacked the practice.
     is_on_deployed_object = finding.address is not None
     if is_on_deployed_object and not was_reported:
@@ -352,13 +370,13 @@ def _declares_use(field: ChangedField) -> bool:
     return new.path[-2] in ("flows", *EDGE_KEYS)
 
 
-def _is_like_siblings(finding: ReportedFinding, change: CheckedChange) -> bool:
+def _is_like_siblings(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether an added component only skips a practice that at least two existing ones of its kind skip too."""
     pair = change.matching.pair(finding.system)
     if Trait.WHOLE_HOST in finding.traits and (before := change.matching.old.get(finding.fingerprint)):
         # Siblings on a host share one finding. Only existing components have edits of single fields.
         field = route_steps(finding.path)[2:]
-        edits_existing = any(route[2:] == field for route in change.edits(finding.system).fields)
+        edits_existing = any(route[2:] == field for route in change.causes(finding.system).fields)
         if not is_practice(finding) or edits_existing:
             return False
         # The exposure of such a finding counts the components that it covers.
@@ -384,7 +402,7 @@ REASONS = (
     Reason("only names or formatting changed", _has_same_facts, is_listed=False),
     Reason("it only reaches more flows, which doesn't block for this risk", _only_reaches_more_flows),
     # Production had the risk, whatever the change edits.
-    Reason("it already exists on the merged branch", _is_merged, for_changes=True),
+    Reason("it already exists on the merged branch", None, for_changes=True),
     Reason("the change adds the first manifest", _is_in_first_manifest),
     Reason("the change only documents an existing risk", _follows_from_new_facts, is_documented=True),
     Reason("only the inferred entry points changed", _follows_from_other_guess),
@@ -406,10 +424,13 @@ REASONS = (
 )
 
 
-def why_not_new(finding: ReportedFinding, change: CheckedChange) -> Reason | None:
+def why_not_new(finding: ReportedFinding, change: RevisionPair, is_merged: bool) -> Reason | None:
     """Return the first reason why the finding is not new, or None if it is new."""
     is_of_change = finding.code in change.codes_of_changes
     for reason in REASONS:
-        if (reason.for_changes or not is_of_change) and reason.applies(finding, change):
+        if is_of_change and not reason.for_changes:
+            continue
+        applies = reason.applies(finding, change) if reason.applies else is_merged
+        if applies:
             return reason
     return None

@@ -6,12 +6,13 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.priority import LOSS_OF_DATA
+from archlint.engine.gate.deciding.fixed_findings import Repairs
 from archlint.plugin import WARNING, Trait
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.findings.results import Edit, ReportedFinding
-    from archlint.engine.gate.deciding.new_findings import Comparison
+    from archlint.engine.findings.results import Edit, Report, ReportedFinding
+    from archlint.engine.gate.deciding.new_findings import NewFindings
     from archlint.engine.gate.matching.findings import Matching
     from archlint.engine.gate.matching.systems import SystemPair
     from archlint.production.identity import Address
@@ -20,20 +21,20 @@ _CLAIM = "PersistentVolumeClaim"
 _Line = tuple[str, int]
 
 
-def drop_repeated_findings(comparison: Comparison) -> None:
-    """Remove the findings on weakenings, cuts and lost volumes that repeat another finding or go with a fix."""
-    findings = comparison.after.report.findings
-    reporting = (finding for finding in findings if not _has_spread_since_suppressed(finding, comparison))
-    new = [replace(finding, suppressed=None) for finding in reporting if comparison.is_new(finding)]
-    repeated = _repeated_weakenings(new, lambda finding: comparison.with_edits(finding).edits)
-    repeated |= _repairing_cuts(new, filter(comparison.repairs.is_fixed, comparison.matching.gone))
-    remaining = [finding for finding in findings if finding.fingerprint not in repeated]
-    comparison.set_findings(_merge_lost_volumes(remaining, new, comparison.matching))
+def without_repeated_findings(report: Report, new_findings: NewFindings) -> Report:
+    """Return the report without the weakenings, cuts and lost volumes that repeat another finding or go with a fix."""
+    change = new_findings.change
+    reporting = (finding for finding in report.findings if not _has_spread_since_suppressed(finding, new_findings))
+    new = [replace(finding, suppressed=None) for finding in reporting if new_findings.is_new(finding)]
+    repeated = _repeated_weakenings(new, lambda finding: change.with_edits(finding).edits)
+    repeated |= _repairing_cuts(new, filter(change.analysis(Repairs).is_fixed, change.matching.gone))
+    remaining = [finding for finding in report.findings if finding.fingerprint not in repeated]
+    return replace(report, findings=tuple(_merge_lost_volumes(remaining, new, change.matching)))
 
 
-def _has_spread_since_suppressed(finding: ReportedFinding, comparison: Comparison) -> bool:
+def _has_spread_since_suppressed(finding: ReportedFinding, new_findings: NewFindings) -> bool:
     """Return whether the finding's ignore or waiver predates its new harm, so nobody has decided on that edit."""
-    return finding.suppressed is not None and not finding.suppressed.is_new and comparison.has_new_harm(finding)
+    return finding.suppressed is not None and not finding.suppressed.is_new and new_findings.has_new_harm(finding)
 
 
 def _repairing_cuts(new: Iterable[ReportedFinding], fixed: Iterable[ReportedFinding]) -> set[str]:

@@ -9,7 +9,7 @@ from archlint.analysis.requests.covers import runs_nothing
 from archlint.analysis.requests.graph import RequestGraph
 from archlint.engine.findings.fingerprint import COMPONENT, fingerprint
 from archlint.engine.findings.places import route_of
-from archlint.engine.gate.deciding.hidden_findings import findings_on, line_origin
+from archlint.engine.gate.deciding.check_runs import ChangeCheckRun, line_origin, run_change_checks
 from archlint.engine.gate.deciding.lost_ends import name_in, systems_around
 from archlint.engine.live.links.deployed_backends import guessed_flows
 from archlint.manifest.origins import origins_of
@@ -19,35 +19,34 @@ from archlint.records import replace
 from archlint.system.elements import Component, Dependency, Flow, System
 
 if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.engine.gate.deciding.new_findings import Comparison
     from archlint.engine.gate.matching.systems import SystemPair
+    from archlint.engine.gate.revision_pair import RevisionPair
     from archlint.production.traffic import Backend
 
 _MAX_NAMED = 4
 
 
-def stopped_services(comparison: Comparison) -> Iterator[ReportedFinding]:
-    """Yield a finding for each service that the change scales to 0 although a flow needs it."""
-    joined = comparison.sides.joined
-    for pair in comparison.sides.edits.pairs_with_stopped_service:
+def stopped_services(change: RevisionPair) -> Iterator[ChangeCheckRun]:
+    """Yield a run for each service that the change scales to 0 although a flow needs it."""
+    joined = change.joined
+    for pair in change.edits.pairs_with_stopped_service:
         systems = systems_around(pair.new, joined.after if joined else None)
         if pair.name not in systems:
             continue
         services = systems[pair.name].services
         backends = {services[backend.component]: backend for backend in pair.pairing.traffic[pair.name].unavailable}
         lost = [*backends, *filter(runs_nothing, services.values())]
-        flows = _known_flows(systems, comparison)
+        flows = _known_flows(systems, change)
         for service, backend in backends.items():
             if not runs_nothing(service) and not backend.callers:  # another version serves its requests
                 continue
             if down := _flows_taken_down(service, lost, flows):
-                yield from _findings_at_replicas(comparison, pair, service, backend, down)
+                yield _run_at_replicas(change, pair, service, backend, down)
 
 
-def _known_flows(systems: Mapping[str, System], comparison: Comparison) -> list[Flow]:
+def _known_flows(systems: Mapping[str, System], change: RevisionPair) -> list[Flow]:
     """Return the flows of all systems, except those whose entry point an importer only guessed."""
-    drafts = comparison.after.drafts.values()
+    drafts = change.after.drafts.values()
     guessed = {(draft.system_name, name) for draft in drafts for name in guessed_flows(draft)}
     flows = (flow for system in systems.values() for flow in system.flows.values())
     return [flow for flow in flows if (flow.system.name, flow.name) not in guessed]
@@ -78,10 +77,10 @@ def _flows_taken_down(service: Component, lost: Sequence[Component], flows: Sequ
     return taken_down
 
 
-def _findings_at_replicas(
-    comparison: Comparison, pair: SystemPair, service: Component, backend: Backend, flows: Sequence[Flow]
-) -> Iterator[ReportedFinding]:
-    """Yield the findings on a stopped service that takes down `flows`, placed at its replica count."""
+def _run_at_replicas(
+    change: RevisionPair, pair: SystemPair, service: Component, backend: Backend, flows: Sequence[Flow]
+) -> ChangeCheckRun:
+    """Run the checks on a stopped service that takes down `flows`, and place the findings at its replica count."""
     assert pair.new is not None
     manifest = pair.new.document.name
     file, line = _line_of_replicas(pair, service, backend) or (manifest, 1)
@@ -89,7 +88,7 @@ def _findings_at_replicas(
     # If other versions of the service still run, name only the stopped workload.
     owner = service.name if runs_nothing(service) else backend.address.name
     subject = EditedField(
-        at=line_origin(comparison, file, line),
+        at=line_origin(change, file, line),
         effect=STOPPED,
         name=service.name,
         field="replicas",
@@ -99,7 +98,9 @@ def _findings_at_replicas(
         shown=f"the {names} flow" if len(flows) == 1 else f"the {names} flows",
     )
     route = f"{route_of(service)}.replicas"
-    for finding in findings_on(comparison, (subject,), pair.name, manifest, service.name):
+    run = run_change_checks(change, (subject,), pair.name, manifest, service.name)
+    findings = []
+    for finding in run.findings:
         placed = replace(
             finding,
             path=route,
@@ -110,8 +111,9 @@ def _findings_at_replicas(
         if file == manifest:
             path = pair.new.written_path((*service.path, "replicas"))
             placed = replace(placed, place=pair.new.document.spans.place_of(path, "key"), excerpt=None)
-        edits = comparison.edits(pair.name).at_routes([(COMPONENT, service.name, "replicas")], placed)
-        yield replace(placed, edits=edits)
+        edits = change.causes(pair.name).at_routes([(COMPONENT, service.name, "replicas")], placed)
+        findings.append(replace(placed, edits=edits))
+    return run.with_findings(findings)
 
 
 def _line_of_replicas(pair: SystemPair, service: Component, backend: Backend) -> tuple[str, int] | None:

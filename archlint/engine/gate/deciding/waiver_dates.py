@@ -15,13 +15,13 @@ from archlint.manifest.text.reader import Document, read
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.deciding.change import CheckedChange
+    from archlint.engine.gate.revision_pair import RevisionPair
 
 
 class WaiverDates:
     """Compares the expiry dates of the waivers before and after a change."""
 
-    def __init__(self, change: CheckedChange) -> None:
+    def __init__(self, change: RevisionPair) -> None:
         report = change.after.report
         self._code_by_slug = {rule.definition.name: rule.definition.code for rule in report.rules}
         base_waivers: dict[str, list[DatedWaiver]] = {}

@@ -12,7 +12,6 @@ from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
 from archlint.engine.findings.results import DIFFERENT, THERE, Edit, ReportedFinding
 from archlint.engine.gate.edits.fields import (
     ChangedField,
-    differences,
     line_of_deletion,
     overlap,
     single_values,
@@ -46,9 +45,15 @@ class Edits:
     """The edits of one system. `file` returns a ChangedFile by name; `changed` are the changed files that were read."""
 
     def __init__(
-        self, pair: SystemPair, file: Callable[[str], ChangedFile], changed: Sequence[str], reverting: RevertTrials
+        self,
+        pair: SystemPair,
+        diff: Callable[[SystemPair], list[ChangedField]],
+        file: Callable[[str], ChangedFile],
+        changed: Sequence[str],
+        reverting: RevertTrials,
     ) -> None:
         self._pair = pair
+        self._diff = diff
         self._file = file
         self._changed = changed
         self.reverting = reverting
@@ -60,7 +65,7 @@ class Edits:
 
     @cached_property
     def differences(self) -> list[ChangedField]:
-        return differences(self._pair)
+        return self._diff(self._pair)
 
     @cached_property
     def _replaced_mappings(self) -> dict[Route, str]:

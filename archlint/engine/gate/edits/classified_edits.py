@@ -84,6 +84,7 @@ class ClassifiedEdits:
         self._is_first_production = is_first
         self.pairing = pairing
         self.of = cache(self._classify_edits)
+        self._diffs: dict[tuple[Pairing, str, str], list[ChangedField]] = {}
         scopes = (side.report.scope.systems for side in (pairing.before, pairing.after))
         self._valid_before, self._valid_after = scopes
 
@@ -162,6 +163,13 @@ class ClassifiedEdits:
         has_moves = any(pairing.new_name(old.system) != new.system for new, old in parts)
         return not has_moves and not any(_has_reordered_calls(pairing, old, new) for new, old in parts)
 
+    def diff(self, pair: SystemPair) -> list[ChangedField]:
+        """Return the fields of a system that differ between the two snapshots of its pairing. They are cached."""
+        key = pair.pairing, pair.old_name, pair.name
+        if key not in self._diffs:
+            self._diffs[key] = differences(pair)
+        return self._diffs[key]
+
     def measurements(self) -> list[Rewrite]:
         """Return the rewrites that copy each newly measured value into the base revision."""
         rewrites = []
@@ -213,7 +221,7 @@ class ClassifiedEdits:
 
     def _classify_edits(self, pair: SystemPair) -> list[ClassifiedEdit]:
         """Return a system's edits with their effects, including what is lost when work moves to another element."""
-        changes = differences(pair)
+        changes = self.diff(pair)
         classifier = EditClassifier(changes)
         edits = [ClassifiedEdit(pair, change, classifier.effect_of(change), _is_declared(change)) for change in changes]
         # List each field once, even if its element takes over from several others. Successors take precedence.

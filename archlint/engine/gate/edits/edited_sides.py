@@ -11,55 +11,26 @@ from archlint.engine.gate.loading.manifest_facts import ManifestChanges
 from archlint.engine.gate.loading.rewriting import Rewrite, rewritten_sources
 from archlint.engine.gate.loading.sides import CheckedRevision
 from archlint.engine.gate.matching.pairing import Pairing
+from archlint.engine.gate.revision_pair import EditedCopies, RevisionPair
 from archlint.engine.suppression.admission import Admission, Admits, admit_all
 from archlint.files.discovery import Source
 from archlint.manifest.text.decoding import decode
-from archlint.records import dataclass, replace
+from archlint.records import replace
 
 if TYPE_CHECKING:
+    from archlint.engine.gate.context import GateContext, SnapshotInput
     from archlint.engine.gate.loading.added_loads import JoinedSystems
     from archlint.engine.request import Request
+    from archlint.files.revision import Difference
 
 SideChecker = Callable[[Sequence[Source], "Request", Admits], CheckedRevision]
-SideInput = tuple["Request", Sequence[Source]]
 
 
-@dataclass(frozen=True, slots=True)
-class BaseAndHead:
-    """The base and head of a change, the edits between them, and edited copies. A copy is None if it isn't needed.
-
-    Copies of the base get the facts that the change only documents, because production already had those risks.
-    Copies of the head get back the values that the change removes, because that hides a risk without fixing it.
-    """
-
-    before: CheckedRevision
-    after: CheckedRevision
-    edits: ClassifiedEdits
-    after_with: Callable[[Sequence[Rewrite]], CheckedRevision | None]
-    """Checks the head revision with any other edits."""
-    before_with: Callable[[Sequence[Rewrite]], CheckedRevision | None]
-    """Checks `before_with_new_facts` with further values."""
-    before_with_new_facts: CheckedRevision
-    """With a first live manifest, a new `from` and newly measured values. Without any, it is `before`."""
-    before_with_new_entries: CheckedRevision | None = None
-    """With those facts, and with the entries of flows that the head revision guesses."""
-    after_with_old_demands: CheckedRevision | None = None
-    """With the loads, objectives and limits that the change removes from a live manifest."""
-    after_with_old_values: CheckedRevision | None = None
-    """The head with the base value of each manifest field that the change deletes or eases."""
-    joined: JoinedSystems | None = None
-    """The systems that references join with the changed ones, if the run has several."""
-
-    def with_other_after(self, after: CheckedRevision) -> BaseAndHead:
-        """Return the same base paired with `after`, an edited copy of the head."""
-        edits = ClassifiedEdits(Pairing(self.before, after), is_first=False)
-        return BaseAndHead(self.before, after, edits, self.after_with, self.before_with, self.before_with_new_facts)
-
-
-def check_sides(base_input: SideInput, head_input: SideInput, check_side: SideChecker) -> BaseAndHead:
-    """Check the base and the head, list the edits between them, and check the edited copies in `BaseAndHead`."""
+def check_sides(context: GateContext[Difference], base_input: SnapshotInput, check_side: SideChecker) -> RevisionPair:
+    """Check the base and the head, list the edits between them, and check the edited copies of both."""
     base_request, base_sources = base_input
-    head_request, head_sources = head_input
+    head_request = context.request
+    head_sources = context.sources
     trial_request = replace(head_request, before=None, allow_empty=True)
     admission = Admission(head_request.allow_new_ignores)
     manifests = ManifestChanges(base_sources, head_sources)
@@ -76,7 +47,7 @@ def check_sides(base_input: SideInput, head_input: SideInput, check_side: SideCh
     adds_manifest = len(documented_base.sources) > len(base_sources)
     load_sources = base_sources if adds_manifest else documented_base.sources
     load_base = (base_request, load_sources)
-    joined = _joined_systems(load_base, head_input)
+    joined = _joined_systems(load_base, (head_request, head_sources))
 
     def check_head_with(rewrites: Sequence[Rewrite]) -> CheckedRevision | None:
         sources = rewritten_sources(head_sources, rewrites)
@@ -92,8 +63,7 @@ def check_sides(base_input: SideInput, head_input: SideInput, check_side: SideCh
         # An ignore that seemed new has only moved with its renamed subject, so check again with it applied.
         head = _check_with_added_loads((head_request, list(head_sources)), joined, check_side, admission.classify)
         pairing = Pairing(base, head)
-    is_first_production = all(pair.is_first for pair in head_request.productions)
-    edits = ClassifiedEdits(pairing, is_first=is_first_production)
+    edits = ClassifiedEdits(pairing, is_first=context.is_primary)
 
     # 4. The head shows which components and links are really new, so remove those from the documented base.
     added_components = documented_base.orphans - base.orphans - head.orphans
@@ -105,7 +75,8 @@ def check_sides(base_input: SideInput, head_input: SideInput, check_side: SideCh
     # 5. Newly measured values describe production as it already was, so add them to the documented base.
     measured_sources = rewritten_sources(documented_base.sources, edits.measurements())
     documented_base = check_copy(measured_sources, base_request) or documented_base
-    documented_base.written = base_sources
+    if documented_base is not base:
+        documented_base = documented_base.as_copy_of(base_sources)
 
     # 6. Check the copies that show whether a finding depends on guessed entry points or on removed values.
     base_with_new_entries = None
@@ -113,21 +84,12 @@ def check_sides(base_input: SideInput, head_input: SideInput, check_side: SideCh
         base_with_new_entries = check_copy(documented_base.sources, replace(base_request, entries=entries))
     head_with_old_demands = check_copy(manifests.new_with_old_demands(head_request.tree), trial_request)
     head_with_old_values = check_head_with(edits.old_values())
-    return BaseAndHead(
-        before=base,
-        after=head,
-        edits=edits,
-        after_with=check_head_with,
-        before_with=partial(_check_base_with, documented_base, load_base, check_side),
-        before_with_new_facts=documented_base,
-        before_with_new_entries=base_with_new_entries,
-        after_with_old_demands=head_with_old_demands,
-        after_with_old_values=head_with_old_values,
-        joined=joined,
-    )
+    copies = EditedCopies(base_with_new_entries, head_with_old_demands, head_with_old_values)
+    check_base_with = partial(_check_base_with, documented_base, load_base, check_side)
+    return RevisionPair(context, edits, documented_base, check_base_with, check_head_with, copies, joined)
 
 
-def _joined_systems(base_input: SideInput, head_input: SideInput) -> JoinedSystems | None:
+def _joined_systems(base_input: SnapshotInput, head_input: SnapshotInput) -> JoinedSystems | None:
     """Return the systems whose loads the change may raise, or None for a single system without a measured load."""
     request, sources = head_input
     touched = (source for source in sources if source.name in request.others.touched)
@@ -141,7 +103,7 @@ def _joined_systems(base_input: SideInput, head_input: SideInput) -> JoinedSyste
 
 
 def _check_with_added_loads(
-    side_input: SideInput, joined: JoinedSystems | None, check_side: SideChecker, admits: Admits
+    side_input: SnapshotInput, joined: JoinedSystems | None, check_side: SideChecker, admits: Admits
 ) -> CheckedRevision:
     """Check a revision after raising other systems' declared loads by what the change adds to them."""
     request, sources = side_input
@@ -151,13 +113,11 @@ def _check_with_added_loads(
     # Pass a copy of the list, so that no cache mistakes the result for the report without overrides.
     side = check_side(list(sources), replace(request, overrides=(*overrides, *request.overrides)), admits)
     # Reports list overrides as the user's assumptions, which these loads aren't.
-    if not request.is_what_if:
-        side.report = replace(side.report, assumptions=())
-    return side
+    return side if request.is_what_if else side.with_report(replace(side.report, assumptions=()))
 
 
 def _check_base_with(
-    base: CheckedRevision, load_base: SideInput, check_side: SideChecker, rewrites: Sequence[Rewrite]
+    base: CheckedRevision, load_base: SnapshotInput, check_side: SideChecker, rewrites: Sequence[Rewrite]
 ) -> CheckedRevision | None:
     """Check the base revision with these values, and the load they add to other systems. Return None without values."""
     sources = rewritten_sources(base.sources, rewrites)
@@ -167,8 +127,7 @@ def _check_base_with(
     side = _check_with_added_loads(
         (request, sources), _joined_systems(load_base, (request, sources)), check_side, admit_all
     )
-    side.written = base.written
-    return side
+    return side.as_copy_of(base.written)
 
 
 def _guessed_entries(before: CheckedRevision, after: CheckedRevision) -> tuple[tuple[str, tuple[str, ...]], ...]:

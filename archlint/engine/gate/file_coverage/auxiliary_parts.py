@@ -6,15 +6,15 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence, Set
 
-from archlint.engine.gate.deciding.change import ComparedProduction
 from archlint.engine.gate.edits.lines import ChangedFile, without_comment
 from archlint.engine.gate.loading.sides import CheckedRevision
+from archlint.engine.gate.result import EnvironmentResult
 from archlint.files.inventory import UnreadInput
 
 _SWITCHED_OFF = re.compile(r"""(?i)[:=]\s*["']?(?:false|0|null|\[\]|\{\})["']?\s*(?:[,}]|$)""")
 
 
-def lost_parts(comparisons: Iterable[ComparedProduction]) -> set[str]:
+def lost_parts(comparisons: Iterable[EnvironmentResult]) -> set[str]:
     """Return the names of the auxiliary parts that a production loses, and of the secrets that it newly lacks."""
     names: set[str] = set()
     for comparison in comparisons:

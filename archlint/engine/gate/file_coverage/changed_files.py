@@ -8,12 +8,11 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
-from functools import cache, cached_property
+from functools import cached_property
 
 from archlint.engine.findings.results import FileVerdict
-from archlint.engine.gate.deciding.change import ComparedProduction
+from archlint.engine.gate.context import GateContext
 from archlint.engine.gate.edits.comments import changes_only_comments
-from archlint.engine.gate.edits.lines import ChangedFile
 from archlint.engine.gate.file_coverage.auxiliary_parts import inputs_of_named_sources, lost_parts, reduced_parts
 from archlint.engine.gate.file_coverage.open_checks import undecided_files
 from archlint.engine.gate.file_coverage.other_environments import OtherEnvironments
@@ -25,6 +24,7 @@ from archlint.engine.gate.file_coverage.unused_files import (
     with_folders,
 )
 from archlint.engine.gate.loading.sides import CheckedRevision
+from archlint.engine.gate.result import EnvironmentResult
 from archlint.engine.live.choice import configured_choice
 from archlint.engine.request import Request
 from archlint.files.discovery import is_discovered, shown_path
@@ -47,8 +47,10 @@ class ChangedFileVerdicts:
     """Gives verdicts on the changed files, from the comparisons of all productions. Paths are real and absolute."""
 
     def __init__(
-        self, revision: Revision, usual: ComparedProduction, comparisons: Sequence[ComparedProduction], request: Request
+        self, context: GateContext[Revision], usual: EnvironmentResult, comparisons: Sequence[EnvironmentResult]
     ) -> None:
+        revision = context.revision
+        request = context.request
         base_sides = [comparison.before for comparison in comparisons]
         head_sides = [comparison.after for comparison in comparisons]
         self._revision = revision
@@ -63,7 +65,7 @@ class ChangedFileVerdicts:
         self._unused = UnusedFiles(revision, self._old, self._new, roles, is_chosen=is_chosen)
         self._environments = OtherEnvironments(revision, self._old, self._new)
         self._lost_parts = lost_parts(comparisons)
-        self._file = cache(lambda path: ChangedFile(path, revision))
+        self._file = context.file
 
     def verdicts(self) -> dict[str, FileVerdict]:
         """Return the verdict on each changed deployment file, by path. Code, documents and manifests get none."""
@@ -282,7 +284,7 @@ def _configured_roles(sides: Iterable[CheckedRevision], request: Request) -> lis
     return [role for name in manifests for role in configured_choice(configurations.of_manifest(name)).roles]
 
 
-def _changed_inputs(comparisons: Iterable[ComparedProduction]) -> Iterator[tuple[Inputs, bool]]:
+def _changed_inputs(comparisons: Iterable[EnvironmentResult]) -> Iterator[tuple[Inputs, bool]]:
     """Yield the changed inputs of each unread Terraform module and resource, and whether the change removes it."""
     for comparison in comparisons:
         if not comparison.before.drafts:

@@ -1,4 +1,4 @@
-"""Adds to a report what a change of the configuration or the rules no longer checks."""
+"""Finds what a change of the configuration or the rules no longer checks."""
 
 from __future__ import annotations
 
@@ -10,10 +10,9 @@ from archlint.engine.findings.needed_ignores import PLACEHOLDER
 from archlint.engine.findings.priority import priority
 from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding, Suppressed
 from archlint.engine.gate.deciding.existing_suppressions import accepted_name
-from archlint.engine.gate.edits.lines import ChangedFile
 from archlint.engine.gate.file_coverage.disabled_checks import RelaxedCheck, find_easings
 from archlint.engine.gate.file_coverage.dropped_plugins import dropped_plugins, edited_configurations
-from archlint.engine.gate.suppression.new_ignores import added_waivers
+from archlint.engine.gate.suppression.diff import SuppressionDiff
 from archlint.engine.registry.plugins import find_entry_points
 from archlint.engine.running.subjects import CODE_SUBJECTS
 from archlint.engine.suppression.marking import with_findings
@@ -22,52 +21,58 @@ from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Place
 from archlint.phrases import listed
 from archlint.plugin import WARNING, Check, Trait
-from archlint.records import replace
+from archlint.records import NamedTuple
 
 if TYPE_CHECKING:
-    from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.gate.deciding.change import ComparedProduction
-    from archlint.engine.request import Request
+    from archlint.engine.gate.context import GateContext
+    from archlint.engine.gate.result import EnvironmentResult
+    from archlint.engine.gate.revision_pair import RevisionPair
+    from archlint.files.revision import Revision
 
 
-def with_policy_changes(
-    report: Report, changed: Sequence[str], compared: ComparedProduction, request: Request, settings_of: SettingsOf
-) -> Report:
-    """Return the report with a list of the relaxed checks, and a warning for each one that is mandatory.
+class ConfigurationChange(NamedTuple):
+    """The report with a warning for each relaxed mandatory check, and sentences on all checks that are relaxed."""
 
-    `changed` are the paths of the configurations and rule files that differ.
-    """
-    assert report.since is not None
-    assert request.revision is not None
+    report: Report
+    sentences: tuple[str, ...] = ()
+    unchecked: tuple[FileVerdict, ...] = ()
+
+
+def configuration_change(
+    changed: Sequence[str], report: Report, compared: EnvironmentResult, context: GateContext[Revision]
+) -> ConfigurationChange:
+    """Return what the change no longer checks. `changed` are the configurations and rule files that differ."""
+    request = context.request
     manifests = [source.name for source in compared.after.sources if not source.is_other]
     # A configuration whose plugin is missing does not load, and then counts as unchanged.
-    changed = list(dict.fromkeys((*changed, *edited_configurations(request.revision))))
+    changed = list(dict.fromkeys((*changed, *edited_configurations(context.revision))))
     if not changed:
-        return report
-    removed_plugins = dropped_plugins(request.revision, request.configurations) if request.configurations else []
-    relaxed_checks = list(find_easings(manifests, request, settings_of))
+        return ConfigurationChange(report)
+    removed_plugins = dropped_plugins(context.revision, request.configurations) if request.configurations else []
+    relaxed_checks = list(find_easings(manifests, request, context.settings_of))
     relaxed_checks += (easing for plugin in removed_plugins for easing in _easings_of_plugin(plugin, report))
-    warnings = _warnings_on_mandatory_checks(relaxed_checks, changed, compared, request)
+    warnings = _warnings_on_mandatory_checks(relaxed_checks, changed, compared.change)
     # A waiver that suppresses one of these warnings is no longer unused.
     waived = {name for warning in warnings if warning.suppressed for name in (warning.code, warning.name)}
     remaining_findings = (finding for finding in report.findings if not _is_about_unused_waiver(finding, waived))
-    since = replace(report.since, switched_off=tuple(_sentences(relaxed_checks)))
+    unchecked: tuple[FileVerdict, ...] = ()
     if not_installed := set(removed_plugins).difference(entry.distribution for entry in find_entry_points()):
         reason = f"it removes {listed(sorted(not_installed))}, which isn't installed, so the lost checks are unknown"
         verdict = FileVerdict(shown_path(changed[0]), "not-judged", reason, "install the plugin to check this change")
-        since = replace(since, files=(*since.files, verdict))
-    return replace(with_findings(report, (*remaining_findings, *warnings)), since=since)
+        unchecked = (verdict,)
+    report = with_findings(report, (*remaining_findings, *warnings))
+    return ConfigurationChange(report, tuple(_sentences(relaxed_checks)), unchecked)
 
 
 def _warnings_on_mandatory_checks(
-    relaxed_checks: Sequence[RelaxedCheck], changed: Sequence[str], compared: ComparedProduction, request: Request
+    relaxed_checks: Sequence[RelaxedCheck], changed: Sequence[str], change: RevisionPair
 ) -> list[ReportedFinding]:
     """Return one warning for each mandatory check that is relaxed, sorted by code."""
     first_by_code: dict[str, RelaxedCheck] = {}
     for relaxed in relaxed_checks:
         if _is_required(relaxed) and relaxed.check:
             first_by_code.setdefault(relaxed.check.code, relaxed)
-    return [_warning(first_by_code[code], changed, compared, request) for code in sorted(first_by_code)]
+    return [_warning(first_by_code[code], changed, change) for code in sorted(first_by_code)]
 
 
 def _is_required(easing: RelaxedCheck) -> bool:
@@ -105,15 +110,13 @@ def _easings_of_plugin(plugin: str, report: Report) -> Iterator[RelaxedCheck]:
             yield RelaxedCheck("no longer requires the plugin that provides {}", check, check.code, is_listed=False)
 
 
-def _warning(
-    easing: RelaxedCheck, changed: Sequence[str], compared: ComparedProduction, request: Request
-) -> ReportedFinding:
+def _warning(easing: RelaxedCheck, changed: Sequence[str], change: RevisionPair) -> ReportedFinding:
     """Return the warning that a mandatory check is relaxed. It uses that check's code, so it is always reported."""
     check = easing.check
     assert check is not None
-    file, line = _edited_line(changed, check, request)
+    file, line = _edited_line(changed, check, change)
     waiver = f"{{check: {check.code}, owner: TEAM, until: DATE, reason: {PLACEHOLDER}}}"
-    system = next(iter(compared.after.report.scope.own_sites), "")
+    system = next(iter(change.after.report.scope.own_sites), "")
     return ReportedFinding(
         code=check.code,
         name=check.name,
@@ -130,16 +133,15 @@ def _warning(
         priority=priority(check.harm, check.when, 1),
         hint=f"Revert the change to {check.code}. Or, if its owners agree, add the waiver `{waiver}`.",
         traits=(Trait.NOT_IGNORABLE,),
-        suppressed=_new_waiver(check, compared, request),
+        suppressed=_new_waiver(check, change),
     )
 
 
-def _edited_line(paths: Sequence[str], check: Check, request: Request) -> tuple[str, int]:
+def _edited_line(paths: Sequence[str], check: Check, change: RevisionPair) -> tuple[str, int]:
     """Return the changed line that names the check, or else the first changed line."""
-    assert request.revision is not None
     places = []
     for name in (shown_path(path) for path in paths):
-        file = ChangedFile(name, request.revision)
+        file = change.context.file(name)
         for line in sorted({*file.replaced, *file.deleted.values()}):
             text = "".join(file.new[line - 1 : line])
             is_unrelated = check.code not in text and check.name not in text
@@ -148,16 +150,15 @@ def _edited_line(paths: Sequence[str], check: Check, request: Request) -> tuple[
     return name, line
 
 
-def _new_waiver(check: Check, compared: ComparedProduction, request: Request) -> Suppressed | None:
+def _new_waiver(check: Check, change: RevisionPair) -> Suppressed | None:
     """Return the suppression by a waiver of the whole check that the change adds, or None."""
-    if not request.allow_new_ignores:
+    if not change.context.request.allow_new_ignores:
         return None
-    for name in compared.after.report.scope.own_sites:
-        old = compared.before.versions.get(name)
-        new = compared.after.versions.get(name)
-        if new is None or name not in compared.after.report.scope.systems:
+    scope = change.after.report.scope
+    for name in scope.own_sites:
+        if name not in change.after.versions or name not in scope.systems:
             continue
-        for waiver in added_waivers(old, new, request.today):
+        for waiver in change.analysis(SuppressionDiff).valid_new_waivers(name):
             if waiver["check"] in (check.code, check.name) and "path" not in waiver and "reason" in waiver:
                 return Suppressed("waiver", without_credentials(waiver["reason"]), str(waiver["until"]), is_new=True)
     return None

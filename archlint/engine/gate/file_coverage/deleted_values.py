@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 
-from archlint.engine.findings.results import THERE, Edit, Report
-from archlint.engine.gate.deciding.change import ComparedProduction
-from archlint.engine.gate.edits.fields import differences, single_values
+from archlint.engine.findings.results import THERE, Edit, FileVerdict, Report
+from archlint.engine.gate.context import GateContext
+from archlint.engine.gate.edits.fields import ChangedField, single_values
 from archlint.engine.gate.edits.lines import HEADING, ChangedFile, assignments_on, safe_to_show
 from archlint.engine.gate.edits.secrets import open_values
 from archlint.engine.gate.matching.systems import SystemPair
+from archlint.engine.gate.result import EnvironmentResult
 from archlint.files.revision import Revision
 from archlint.knowledge.words import word_set
 from archlint.plugin import WARNING
@@ -36,16 +37,26 @@ class _DeletedValue:
     text: str
 
 
-def unread_deletions(comparisons: Sequence[ComparedProduction], report: Report, revision: Revision) -> tuple[Edit, ...]:
+def unread_deletions(
+    comparisons: Sequence[EnvironmentResult],
+    report: Report,
+    verdicts: Iterable[FileVerdict],
+    context: GateContext[Revision],
+) -> tuple[Edit, ...]:
     """Return one edit for each deleted block in a compared file that no check has evaluated."""
-    files = {name: ChangedFile(name, revision) for name in _passing_files(report)}
+    files = {name: context.file(name) for name in _passing_files(report, verdicts)}
     candidates = list(_deleted_values(files))
     if not candidates:
         return ()
-    pairs = [pair for comparison in comparisons for pair in comparison.systems if pair.revisions]
+    changes = (comparison.change for comparison in comparisons)
+    pairs = {pair: change for change in changes for pair in change.drafted_systems if pair.revisions}
     lines_with_findings = {(edit.file, edit.line) for finding in report.findings for edit in finding.edits}
     deleted_resource_lines = {_line_of(origin) for pair in pairs for origin in _origins_of_deleted_subjects(pair)}
-    evaluated_lines = {_line_of(origin) for pair in pairs for origin in _origins_of_evaluated_values(pair, files)}
+    evaluated_lines = {
+        _line_of(origin)
+        for pair, change in pairs.items()
+        for origin in _origins_of_evaluated_values(pair, change.edits.diff(pair), files)
+    }
     public = _public_values(pairs)
     edits: dict[_Line, Edit] = {}
     for value in candidates:
@@ -62,16 +73,15 @@ def unread_deletions(comparisons: Sequence[ComparedProduction], report: Report, 
     return tuple(edits.values())
 
 
-def deletes_values(path: str, revision: Revision) -> bool:
+def deletes_values(file: ChangedFile) -> bool:
     """Return whether the change deletes a value from a file, and puts no other in its place."""
-    return any(_deleted_values({path: ChangedFile(path, revision)}))
+    return any(_deleted_values({"": file}))
 
 
-def _passing_files(report: Report) -> list[str]:
+def _passing_files(report: Report, verdicts: Iterable[FileVerdict]) -> list[str]:
     """Return the compared files without a new warning or error. The others get a review anyway."""
-    assert report.since is not None
     failing = {finding.annotated[0] for finding in report.unsuppressed if finding.severity >= WARNING}
-    compared = [verdict.file for verdict in report.since.files if verdict.status == "compared"]
+    compared = [verdict.file for verdict in verdicts if verdict.status == "compared"]
     return [name for name in compared if name not in failing]
 
 
@@ -106,7 +116,7 @@ def _affects_deployment(key: str, headings: Sequence[str]) -> bool:
     return word_set("key that changes nothing").isdisjoint(name.lower() for name in (key, *headings))
 
 
-def _public_values(pairs: Sequence[SystemPair]) -> set[str]:
+def _public_values(pairs: Iterable[SystemPair]) -> set[str]:
     """Return the values that the base revision deploys outside of secrets, split at commas."""
     values = (value for pair in pairs if pair.revisions for value in open_values(pair.revisions.before))
     return {item for value in values for item in value.split(",")}
@@ -132,7 +142,9 @@ def _origins_of_deleted_subjects(pair: SystemPair) -> Iterator[Origin]:
             yield origin
 
 
-def _origins_of_evaluated_values(pair: SystemPair, files: Container[str]) -> Iterator[Origin]:
+def _origins_of_evaluated_values(
+    pair: SystemPair, diff: Iterable[ChangedField], files: Container[str]
+) -> Iterator[Origin]:
     """Yield the places of the old values whose deletion checks can evaluate.
 
     That is so if the field gets another value, if its default is known, or if it is a store's safeguard or forces its
@@ -140,7 +152,7 @@ def _origins_of_evaluated_values(pair: SystemPair, files: Container[str]) -> Ite
     """
     assert pair.revisions is not None
     assert pair.old_draft is not None
-    for field in single_values(pair, differences(pair)).values():
+    for field in single_values(pair, diff).values():
         if field.old and field.new and (origin := pair.old_draft.origin(field.old.path)):
             yield origin
     for address, old in _edited_subjects(pair.revisions):

@@ -10,6 +10,7 @@ from archlint.engine.findings.results import FileVerdict, Report, ReportedFindin
 from archlint.engine.gate.file_coverage.uncompared import moved_submodule_verdict
 from archlint.engine.gate.file_coverage.unused_files import holds_secrets
 from archlint.engine.gate.loading.sides import CheckedRevision
+from archlint.engine.gate.result import ChangeSummary
 from archlint.files.discovery import shown_path
 from archlint.files.gitignore import Rules
 from archlint.files.inventory import is_excluded_part, part_id
@@ -67,32 +68,30 @@ def _is_private_input(path: str) -> bool:
     return path.endswith(".tfvars") or holds_secrets(path)
 
 
-def mark_uncompared(report: Report) -> Report:
-    """Return the report in which no finding in a file without a base version counts as old, revealed or fixed."""
-    since = report.since
-    assert since is not None
-    reasons = {verdict.file: verdict.reason for verdict in since.files if not verdict.has_old_state}
+def mark_uncompared(
+    report: Report, summary: ChangeSummary, verdicts: Iterable[FileVerdict]
+) -> tuple[Report, ChangeSummary]:
+    """Return the report and summary in which no finding in a file without a base version is old, revealed or fixed."""
+    reasons = {verdict.file: verdict.reason for verdict in verdicts if not verdict.has_old_state}
 
     def mark_unchecked(finding: ReportedFinding) -> ReportedFinding:
         if finding.file not in reasons or finding.suppressed is None or finding.suppressed.by != "new-since":
             return finding
         return replace(finding, suppressed=Suppressed("new-since", f"not checked: {reasons[finding.file]}"))
 
-    revealed = tuple(finding for finding in since.revealed if finding.file not in reasons)
-    fixed = tuple(finding for finding in since.fixed if finding.file not in reasons)
+    revealed = tuple(finding for finding in summary.revealed if finding.file not in reasons)
+    fixed = tuple(finding for finding in summary.fixed if finding.file not in reasons)
     findings = tuple(map(mark_unchecked, report.findings))
-    return replace(report, findings=findings, since=replace(since, revealed=revealed, fixed=fixed))
+    return replace(report, findings=findings), summary._replace(revealed=revealed, fixed=fixed)
 
 
-def without_excluded_files(report: Report, exclude: Sequence[Rules]) -> Report:
-    """Return the report without the verdicts on files whose missing base version `exclude` accepts."""
-    assert report.since is not None
+def without_excluded_files(verdicts: Iterable[FileVerdict], exclude: Sequence[Rules]) -> tuple[FileVerdict, ...]:
+    """Return the verdicts, except those on files whose missing base version `exclude` accepts."""
 
     def is_excluded(verdict: FileVerdict) -> bool:
         return bool(verdict.parts) and all(is_excluded_part(part, exclude) for part in verdict.parts)
 
-    files = tuple(verdict for verdict in report.since.files if verdict.has_old_state or not is_excluded(verdict))
-    return replace(report, since=replace(report.since, files=files))
+    return tuple(verdict for verdict in verdicts if verdict.has_old_state or not is_excluded(verdict))
 
 
 def _may_deploy(path: str, revision: Revision, base_sides: Iterable[CheckedRevision]) -> bool:

@@ -20,16 +20,17 @@ from archlint.notes import Note
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.deciding.change import CheckedChange
+    from archlint.engine.gate.context import GateContext
+    from archlint.engine.gate.revision_pair import RevisionPair
 
 
-def gate_notes(
-    revision: Revision, sources: Sequence[Source], request: Request, report: Report, policy: Sequence[str]
-) -> Iterator[str]:
+def gate_notes(context: GateContext[Revision], report: Report, policy: Sequence[str]) -> Iterator[str]:
     """Yield notes on a missing first commit, a changed configuration or technology, and manifests that are gone.
 
     `policy` is the result of `changed_policy`.
     """
+    revision = context.revision
+    request = context.request
     if not revision.commit:
         yield "there is no commit to compare with yet, so no finding counts as new"
     if changed := [*policy, *_changed_files(revision, [request.baseline] if request.baseline else [])]:
@@ -37,53 +38,54 @@ def gate_notes(
         yield f"{names} changed since {revision.name}, but the base version still decides what is suppressed"
     yield from _changed_technologies(revision, request)
     if request.stand_in is None:
-        for old in vanished_manifests(revision, sources, request, report):
+        for old in vanished_manifests(context, report):
             yield f"{old.name} was checked at {revision.name} but is no longer checked"
 
 
-def changed_policy(since: Revision, sources: Sequence[Source], request: Request) -> list[str]:
+def changed_policy(context: GateContext[Revision]) -> list[str]:
     """Return the paths of the configurations and rule files that differ. Their old versions check the change."""
+    revision = context.revision
+    request = context.request
     changed: list[str] = []
     if (base := request.configurations) is not None:
-        head = base.at(since.head.with_untracked)
-        manifests = (source.name for source in sources if not source.is_other)
+        head = base.at(revision.head.with_untracked)
+        manifests = (source.name for source in context.sources if not source.is_other)
         pairs = [(head.of_run(), base.of_run())]
         pairs += ((head.of_manifest(name), base.of_manifest(name)) for name in manifests)
         changed += (path for now, before in pairs for path in _changed_configuration_files(now, before))
-    rules = (path for path in request.rules if not _is_installed(path, since, request))
-    return list(dict.fromkeys((*changed, *_changed_files(since, rules))))
+    rules = (path for path in request.rules if not _is_installed(path, revision, request))
+    return list(dict.fromkeys((*changed, *_changed_files(revision, rules))))
 
 
-def _changed_files(since: Revision, paths: Iterable[str]) -> list[str]:
-    return [path for path in paths if _content(path, since.head.with_untracked) != _content(path, since)]
+def _changed_files(revision: Revision, paths: Iterable[str]) -> list[str]:
+    return [path for path in paths if _content(path, revision.head.with_untracked) != _content(path, revision)]
 
 
-def _is_installed(path: str, since: Revision, request: Request) -> bool:
+def _is_installed(path: str, revision: Revision, request: Request) -> bool:
     """Return whether the file is an untracked part of a plugin, as in a virtual environment in the repository."""
     files = request.configurations.of_run().files if request.configurations else ()
     folders = tuple(os.path.join(os.path.dirname(file.path), "") for file in files if file.plugin)
-    return path.startswith(folders) and not since.is_file(path)
+    return path.startswith(folders) and not revision.is_file(path)
 
 
-def _changed_technologies(since: Revision, request: Request) -> Iterator[str]:
+def _changed_technologies(revision: Revision, request: Request) -> Iterator[str]:
     """Yield a note if a custom technology file has changed.
 
     Both revisions are checked with the current values, so no finding shows such a change.
     """
     files = [str(file) for folder in request.technologies for file in sorted(folder.glob("*.yaml"))]
-    local_files = (file for file in files if not _is_installed(file, since, request))
-    changed = [shown_path(file) for file in local_files if _content(file, DISK) != _content(file, since)]
+    local_files = (file for file in files if not _is_installed(file, revision, request))
+    changed = [shown_path(file) for file in local_files if _content(file, DISK) != _content(file, revision)]
     if changed:
-        yield f"{', '.join(changed)} changed since {since.name}, and the comparison uses the new values"
+        yield f"{', '.join(changed)} changed since {revision.name}, and the comparison uses the new values"
 
 
-def vanished_manifests(
-    since: Revision, sources: Sequence[Source], request: Request, report: Report
-) -> Iterator[Source]:
+def vanished_manifests(context: GateContext[Revision], report: Report) -> Iterator[Source]:
     """Yield the old manifests that are renamed, ignored by git or deleted, unless another now has their system."""
-    names = {source.name for source in sources} | request.others.replaced
+    request = context.request
+    names = {source.name for source in context.sources} | request.others.replaced
     described = report.scope.named or report.scope.systems
-    for old in old_manifests(since, request.places, request.exclude, (), below_places=True):
+    for old in old_manifests(context.revision, request.places, request.exclude, (), below_places=True):
         if old.name not in names and system_name_in(load(old.content, old.name).document.data) not in described:
             yield old
 
@@ -111,12 +113,11 @@ def _content(path: str, files: Files) -> bytes | None:
         return None
 
 
-def mark_existing_notes(report: Report, change: CheckedChange) -> Report:
-    """Return the report with `since.base_notes` set to the notes that the base revision had too.
+def existing_notes(report: Report, change: RevisionPair) -> frozenset[Note]:
+    """Return the report's notes that the base revision had too.
 
     A note counts as the same even if its line, its count, its file or the name of its component has changed.
     """
-    assert report.since is not None
     before = change.before.report
     base_notes = (*before.note_records, *before.source_error_records)
     old = set(map(_identity_in_file, base_notes))
@@ -125,10 +126,7 @@ def mark_existing_notes(report: Report, change: CheckedChange) -> Report:
     vanished = [note for note in base_notes if _identity_in_file(note) not in new]
     pairs = map(change.matching.pair, report.scope.systems)
     moved = {_identity(_renamed(note, pair.renamed)) for pair in pairs for note in vanished}
-    repeated = frozenset(
-        note for note in report.note_records if _identity_in_file(note) in old or _identity(note) in moved
-    )
-    return replace(report, since=replace(report.since, base_notes=repeated))
+    return frozenset(note for note in report.note_records if _identity_in_file(note) in old or _identity(note) in moved)
 
 
 def _identity(note: Note) -> Hashable:

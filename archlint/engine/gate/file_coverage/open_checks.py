@@ -6,8 +6,8 @@ import os
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from archlint.engine.findings.needed_ignores import NeededIgnore
-from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding
-from archlint.engine.gate.deciding.change import ComparedProduction
+from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding, UncheckedFinding
+from archlint.engine.gate.result import EnvironmentResult
 from archlint.engine.gate.suppression.new_ignores import subject_name
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.files.gitignore import Rules
@@ -19,7 +19,7 @@ from archlint.records import replace
 
 
 def undecided_files(
-    comparisons: Iterable[ComparedProduction], verdicts: Mapping[str, FileVerdict], exclude: Sequence[Rules]
+    comparisons: Iterable[EnvironmentResult], verdicts: Mapping[str, FileVerdict], exclude: Sequence[Rules]
 ) -> dict[str, FileVerdict]:
     """Return "not checked", by path, for each compared file on which a check has no verdict.
 
@@ -52,17 +52,16 @@ def _ignores_for(finding: ReportedFinding) -> tuple[NeededIgnore]:
     return (NeededIgnore((finding.selector,), subject=subject_name(finding)),)
 
 
-def doubts_of(comparison: ComparedProduction) -> Iterator[FileVerdict]:
+def doubts_of(comparison: EnvironmentResult) -> Iterator[FileVerdict]:
     """Yield "not checked" for each value on which a check has no verdict, with the file that sets it."""
-    yield from _lost_verdicts(comparison.report)
-    yield from _unknown_values(comparison.after.report)
+    yield from _lost_verdicts(comparison.summary.no_longer_judged)
+    yield from _unknown_values(comparison.head_report)
     yield from _unevaluated_cuts(comparison.report)
     yield from _changes_of_undecided_resources(comparison)
 
 
-def _lost_verdicts(report: Report) -> Iterator[FileVerdict]:
+def _lost_verdicts(unchecked: Iterable[UncheckedFinding]) -> Iterator[FileVerdict]:
     """Yield "not checked" for each old finding whose check now misses a value."""
-    unchecked = report.since.no_longer_judged if report.since else ()
     for finding in (entry.finding for entry in unchecked if entry.misses_value):
         reason = f"{finding.code} reported a finding before, but a value it needs is now missing"
         advice = "set the value that `archlint check --show-unknown` names"
@@ -97,7 +96,7 @@ def _unevaluated_cuts(report: Report) -> Iterator[FileVerdict]:
             yield FileVerdict(file, "not-judged", reason, advice, ignores=_ignores_for(finding))
 
 
-def _changes_of_undecided_resources(comparison: ComparedProduction) -> Iterator[FileVerdict]:
+def _changes_of_undecided_resources(comparison: EnvironmentResult) -> Iterator[FileVerdict]:
     """Yield "not checked" for each risky change that is only information because its resource may not be deployed."""
     report = comparison.report
     codes = report.codes_visiting(*CHANGE_SUBJECTS)

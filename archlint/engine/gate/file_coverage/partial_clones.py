@@ -7,7 +7,7 @@ from collections.abc import Collection
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import FileVerdict, Report
-from archlint.engine.gate.deciding.change import ComparedProduction
+from archlint.engine.gate.loading.sides import CheckedRevision
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.files.discovery import is_manifest, shown_path
 from archlint.files.live_manifests import is_live
@@ -22,17 +22,18 @@ _REASON = "this partial clone is missing some deployment files"
 _ADVICE = "add their folders with `git sparse-checkout add`"
 
 
-def account_for_partial_clone(report: Report, comparison: ComparedProduction, revision: Revision) -> Report:
-    """Return the report in which a changed file is "not checked" if the files that use it may be missing.
+def account_for_partial_clone(
+    report: Report, files: tuple[FileVerdict, ...], base: CheckedRevision, revision: Revision
+) -> tuple[Report, tuple[FileVerdict, ...]]:
+    """Return the report and the verdicts in which a changed file is "not checked" if its users may be missing.
 
     If the base revision fails without these files, the change is not to blame and isn't blocked.
     """
-    assert report.since is not None
     if not any(map(_may_deploy, revision.not_fetched)):
-        return report
-    live_manifests = {source.name for source in comparison.before.sources if is_live(source)}
-    is_base_broken = _is_broken(comparison.before.report, live_manifests)
-    verdicts = {verdict.file: verdict for verdict in report.since.files}
+        return report, files
+    live_manifests = {source.name for source in base.sources if is_live(source)}
+    is_base_broken = _is_broken(base.report, live_manifests)
+    verdicts = {verdict.file: verdict for verdict in files}
     for path in revision.changed:
         name = shown_path(path)
         if is_manifest(os.path.basename(path)):
@@ -43,9 +44,10 @@ def account_for_partial_clone(report: Report, comparison: ComparedProduction, re
             is_in_doubt = not has_reliable_verdict and _may_deploy(revision.from_root(path))
         if is_in_doubt:
             verdicts[name] = FileVerdict(name, "not-judged", _REASON, _ADVICE, has_old_state=False)
-    since = replace(report.since, files=tuple(verdicts[name] for name in sorted(verdicts)))
-    report = replace(report, since=since).with_notes([Note(f"{_REASON}; {_ADVICE}")])
-    return _without_failures(report, live_manifests) if is_base_broken else report
+    report = report.with_notes([Note(f"{_REASON}; {_ADVICE}")])
+    if is_base_broken:
+        report = _without_failures(report, live_manifests)
+    return report, tuple(verdicts[name] for name in sorted(verdicts))
 
 
 def _may_deploy(path: str) -> bool:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.needed_ignores import merge_ignores
@@ -9,18 +10,15 @@ from archlint.engine.gate.file_coverage.exclude_advice import how_to_exclude_par
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.findings.results import FileVerdict, Report
+    from archlint.engine.findings.results import FileVerdict
     from archlint.engine.request import Request
 
 
-def with_steps(report: Report, request: Request) -> Report:
-    """Return the report of an audit or a change with the `exclude` line and the ignore comments that it needs."""
-    parts = sorted(report.unread_part_ids)
+def with_steps(verdicts: Sequence[FileVerdict], request: Request) -> tuple[FileVerdict, ...]:
+    """Return the verdicts with the `exclude` line and the ignore comments that they need."""
+    parts = sorted({part for verdict in verdicts if verdict.status == "not-judged" for part in verdict.parts})
     step = how_to_exclude_parts(parts, request) if parts else ""
-    if report.since is None:
-        return replace(report, exclude_step=step)
-    files = tuple(_with_step(verdict, step, request) for verdict in report.since.files)
-    return replace(report, since=replace(report.since, files=files))
+    return tuple(_with_step(verdict, step, request) for verdict in verdicts)
 
 
 def _with_step(verdict: FileVerdict, exclude_step: str, request: Request) -> FileVerdict:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Container, Iterator
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.results import FileVerdict, Report
@@ -15,58 +15,35 @@ from archlint.files.discovery import shown_path
 from archlint.files.gitignore import TrackedExclusion
 from archlint.files.revision import Revision
 from archlint.plugin import WARNING
-from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.deciding.change import ComparedProduction
-    from archlint.files.discovery import Source
+    from archlint.engine.gate.context import GateContext
+    from archlint.engine.gate.result import EnvironmentResult
 
 _FIRST_COMMIT_ADVICE = "run `archlint check` without `--new-since`, and fix or suppress its warnings and errors"
 _REPAIR_ADVICE = "merge a repair that only edits this manifest first, then compare the rest of the change with it"
 
 
-def add_uncompared(report: Report, revision: Revision, request: Request) -> Report:
-    """Return the report with "not checked" for the risky files of a first commit, or for each moved submodule."""
-    assert report.since is not None
-    verdicts = tuple(_moved_submodules(revision, request) if revision.commit else _first_files(report))
-    if not verdicts:
-        return report
-    return replace(report, since=replace(report.since, files=verdicts, is_same=False))
+def verdicts_without_base(report: Report, context: GateContext[Revision]) -> tuple[FileVerdict, ...]:
+    """Return "not checked" for the risky files of a first commit, or for each moved submodule."""
+    revision = context.revision
+    return tuple(_moved_submodules(revision, context.request) if revision.commit else _first_files(report))
 
 
-def add_unread_files(
-    report: Report, compared: ComparedProduction, manifests: Sequence[Source], request: Request
-) -> Report:
-    """Return the report with "not checked" for each changed file of production that has no verdict yet."""
-    assert report.since is not None
-    known = {verdict.file for verdict in report.since.files}
-    verdicts = (*_unread_verdicts(compared, manifests, request, known), *_without_base_system(compared))
-    added = tuple(verdict for verdict in verdicts if verdict.file not in known)
-    return replace(report, since=replace(report.since, files=(*report.since.files, *added))) if added else report
-
-
-def add_unchecked_files(report: Report, verdicts: Sequence[FileVerdict]) -> Report:
-    """Return the report with these verdicts, in place of any that call the same files compared."""
-    assert report.since is not None
-    added = {verdict.file: verdict for verdict in verdicts}
-    kept = (verdict for verdict in report.since.files if verdict.file not in added or verdict.status == "not-judged")
-    return replace(report, since=replace(report.since, files=(*kept, *added.values())))
-
-
-def _unread_verdicts(
-    compared: ComparedProduction, manifests: Sequence[Source], request: Request, known: Container[str]
+def verdicts_on_unread_files(
+    compared: EnvironmentResult, context: GateContext[Revision], known: Container[str]
 ) -> Iterator[FileVerdict]:
-    """Yield a verdict for each unread file that is not `known` to have one."""
-    assert request.revision is not None
+    """Yield "not checked" for each changed file of production that no system reads, unless it is `known`."""
     searched = (*compared.before.inventory.searched, *compared.after.inventory.searched)
-    files = unread_files(request.revision, manifests, request, searched, _formerly_live(compared))
+    files = unread_files(context.revision, context.sources, context.request, searched, _formerly_live(compared))
     if unread := {path: owners for path, owners in files if shown_path(path) not in known}:
         from archlint.engine.gate.file_coverage.unread_advice import unread_verdicts
 
-        yield from unread_verdicts(unread, compared.after, request)
+        yield from unread_verdicts(unread, compared.after, context.request)
+    yield from _without_base_system(compared)
 
 
-def _formerly_live(compared: ComparedProduction) -> set[str]:
+def _formerly_live(compared: EnvironmentResult) -> set[str]:
     """Return the current file names of the manifests that were live in the base commit."""
     drafts = compared.before.drafts
     systems = set(map(system_of, drafts.values()))
@@ -74,7 +51,7 @@ def _formerly_live(compared: ComparedProduction) -> set[str]:
     return {*drafts, *(site.manifest for system, site in sites.items() if system in systems)}
 
 
-def _without_base_system(compared: ComparedProduction) -> Iterator[FileVerdict]:
+def _without_base_system(compared: EnvironmentResult) -> Iterator[FileVerdict]:
     """Yield a verdict for each repaired manifest whose base version could not be corrected, and so gave no system."""
     for name in repaired_without_system(compared.before, compared.after):
         yield FileVerdict(name, "not-judged", "the base version has errors", _REPAIR_ADVICE)

@@ -7,13 +7,15 @@ from functools import cache, partial
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.gate.context import GateContext
 from archlint.engine.linting import load_catalogue
+from archlint.notes import Note
 from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.gate.loading.sides import CheckedRevision
-    from archlint.engine.request import Request
     from archlint.files.discovery import Source
+    from archlint.files.revision import Revision
 
 BaseChecker = Callable[[Sequence["Source"]], "CheckedRevision"]
 """Checks these manifests with the other files of the base revision."""
@@ -37,16 +39,17 @@ def repaired_without_system(before: CheckedRevision, after: CheckedRevision) -> 
 
 
 def with_base_errors_corrected(
-    before: CheckedRevision, after: CheckedRevision, request: Request, check_base: BaseChecker
-) -> tuple[Request, list[str]] | None:
-    """Return the request with a base revision whose manifests are corrected, and notes; None if none can be."""
+    before: CheckedRevision, after: CheckedRevision, context: GateContext[Revision], check_base: BaseChecker
+) -> tuple[GateContext[Revision], list[Note]] | None:
+    """Return the context with a base revision whose manifests are corrected, and notes; None if none can be."""
     repaired = repaired_manifests(before, after)
-    if not repaired or request.revision is None:
+    if not repaired:
         return None
     from archlint.engine.gate.loading.corrections import corrected, is_valid_alone
 
     old = {source.name: source for source in before.sources}
     new = {source.name: source for source in after.sources}
+    request = context.request
     catalogue = load_catalogue(request)
     corrected_contents = {}
     for name, error_lines in repaired.items():
@@ -61,12 +64,13 @@ def with_base_errors_corrected(
             corrected_contents[name] = content
     if not corrected_contents:
         return None
-    since = request.revision.revision
+    since = context.revision.revision
     notes = [
-        f"{name} had errors at {since}, so the comparison uses a corrected copy of that version"
+        Note(f"{name} had errors at {since}, so the comparison uses a corrected copy of that version")
         for name in corrected_contents
     ]
-    return replace(request, revision=request.revision.with_contents(corrected_contents)), notes
+    revision = context.revision.with_contents(corrected_contents)
+    return GateContext(revision, replace(request, revision=revision), context.sources, context.settings_of), notes
 
 
 def _is_valid_in_base(name: str, before: CheckedRevision, check_base: BaseChecker, text: str) -> bool:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Container, Mapping, Sequence
 from functools import cache, cached_property
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from archlint.engine.gate.loading.manifest_facts import DraftedLink, former_file
 from archlint.engine.gate.loading.versions import Version
@@ -27,8 +27,9 @@ if TYPE_CHECKING:
 
 
 class CheckedRevision:
-    """One checked revision. `written` are its manifests as their files have them; `sources` may have added facts.
+    """One revision, with its report as the checks left it.
 
+    `written` are its manifests as their files have them; `sources` may have added facts.
     `analyses` has the linked systems of the run, if it has kept them. Otherwise they are linked again on first use.
     """
 
@@ -39,17 +40,25 @@ class CheckedRevision:
         drafts: Mapping[str, JoinedManifest],
         request: Request,
         analyses: Analyses | None = None,
+        written: Sequence[Source] | None = None,
     ) -> None:
-        self.report = report
-        self.sources = sources
-        self.drafts = drafts
-        self.request = request
-        self.written = sources
+        self.report: Final = report
+        self.sources: Final = sources
+        self.drafts: Final = drafts
+        self.request: Final = request
+        self.written: Final = sources if written is None else written
         self._analyses = analyses
         systems = analyses.systems.values() if analyses else ()
         # With `--set`, the linked systems differ from the manifests, so they can't be reused.
         self._linked = {system.document.name: system for system in systems if not request.is_what_if}
         self.version_of = cache(self._read_version)
+
+    def with_report(self, report: Report) -> CheckedRevision:
+        return CheckedRevision(report, self.sources, self.drafts, self.request, self._analyses, self.written)
+
+    def as_copy_of(self, written: Sequence[Source]) -> CheckedRevision:
+        """Return this snapshot as an edited copy of these manifests, which keep their line numbers in reports."""
+        return CheckedRevision(self.report, self.sources, self.drafts, self.request, self._analyses, written)
 
     @cached_property
     def versions(self) -> dict[str, Version]:

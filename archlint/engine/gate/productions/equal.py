@@ -11,13 +11,13 @@ import os
 from collections.abc import Callable, Collection, Iterator
 from functools import cached_property
 
-from archlint.engine.configuration.settings import SettingsOf
-from archlint.engine.gate.deciding.change import ComparedProduction
+from archlint.engine.gate.context import GateContext
 from archlint.engine.gate.edits.comments import is_edited
 from archlint.engine.gate.file_coverage.deleted_values import deletes_values
 from archlint.engine.gate.file_coverage.open_checks import doubts_of
 from archlint.engine.gate.loading.sides import CheckedRevision
 from archlint.engine.gate.productions.merging import results_of_further
+from archlint.engine.gate.result import EnvironmentResult
 from archlint.files.errors import UsageError
 from archlint.files.inventory import Contents, ProductionPair
 from archlint.files.log import debug
@@ -39,19 +39,17 @@ class EqualProductions:
 
     def __init__(
         self,
-        compare: Callable[[ProductionPair], ComparedProduction],
-        revision: Revision,
-        settings_of: SettingsOf,
-        baselined: Collection[str] = (),
+        compare: Callable[[ProductionPair], EnvironmentResult],
+        context: GateContext[Revision],
+        baselined: Collection[str],
     ) -> None:
         self._baselined = baselined
         self._compare = compare
-        self._revision = revision
-        self._settings_of = settings_of
+        self._context = context
         self._originals: list[_ComparedProduction] = []
         self._has_seen_mismatch = False
 
-    def compare(self, pair: ProductionPair) -> ComparedProduction:
+    def compare(self, pair: ProductionPair) -> EnvironmentResult:
         """Compare a production, or reuse the result of an earlier one whose objects only differ in its name."""
         is_baselined = any(is_same_production(name, pair.name) for name in self._baselined)
         is_added_removed_or_renamed = pair.before != pair.after
@@ -64,22 +62,20 @@ class EqualProductions:
         # After one mismatch, stop trying: the templates depend on the name, so further surveys would be wasted.
         self._has_seen_mismatch = original is not None
         comparison = self._compare(pair)
-        self._originals.append(_ComparedProduction(pair, comparison, self._revision, self._settings_of))
+        self._originals.append(_ComparedProduction(pair, comparison, self._context))
         return comparison
 
 
 class _ComparedProduction:
     """A production that was compared. Its methods take the pair of a later one, which may be a copy of it."""
 
-    def __init__(
-        self, pair: ProductionPair, comparison: ComparedProduction, revision: Revision, settings_of: SettingsOf
-    ) -> None:
+    def __init__(self, pair: ProductionPair, comparison: EnvironmentResult, context: GateContext[Revision]) -> None:
         self.pair = pair
         self._comparison = comparison
-        self._revision = revision
-        self._settings_of = settings_of
+        self._context = context
+        self._revision = context.revision
         self._sides = (comparison.before, comparison.after)
-        self._trees = (revision.tree, revision.now)
+        self._trees = (context.revision.tree, context.revision.now)
 
     def may_be_like(self, copy: ProductionPair) -> bool:
         """Return whether `copy` meets every condition for reusing this comparison, short of rendering its objects."""
@@ -87,7 +83,7 @@ class _ComparedProduction:
             return False
         # If a manifest or a result mentions either name, the two may differ. `repr` makes all their text searchable.
         manifests = [repr(manifest.content) for side in self._sides for manifest in side.written]
-        results = repr((results_of_further(self._comparison.report), list(doubts_of(self._comparison))))
+        results = repr((results_of_further(self._comparison), list(doubts_of(self._comparison))))
         names = (self.pair.name, copy.name)
         is_named = any(name in text for name in names for text in (*manifests, results))
         is_waived = any(is_same_production(waived, name) for waived in self._waived for name in names)
@@ -104,14 +100,13 @@ class _ComparedProduction:
         """Return whether both productions have the same objects in both revisions, but for their names."""
         return all(objects == survey.without_name(copy.name, copy.names) for survey, objects in self._surveys)
 
-    def comparison_for(self, copy: ProductionPair) -> ComparedProduction:
+    def comparison_for(self, copy: ProductionPair) -> EnvironmentResult:
         """Return this comparison relabelled with the file paths of `copy`, so that those get verdicts too."""
         report = self._comparison.report
         sources = {self._renamed(name, copy): text for name, text in report.sources.items()}
 
         def relabelled(side: CheckedRevision) -> CheckedRevision:
-            side_report = replace(side.report, inventory=self._inventory_for(copy, side))
-            return CheckedRevision(side_report, side.sources, side.drafts, side.request)
+            return side.with_report(replace(side.report, inventory=self._inventory_for(copy, side)))
 
         before, after = map(relabelled, self._sides)
         return replace(self._comparison, report=replace(report, sources=sources), before=before, after=after)
@@ -164,11 +159,11 @@ class _ComparedProduction:
             is_equal = all(
                 without_name(original, self.pair.name) == without_name(text, copy.name) for original, text in texts
             )
-            has_same_settings = is_equal and self._settings_of(path) is self._settings_of(copied)
+            has_same_settings = is_equal and self._context.settings_of(path) is self._context.settings_of(copied)
         except (OSError, UnicodeError, UsageError):
             return False
         # A deleted value is reported with its file and line, so such a result can't be reused for the copy.
-        return has_same_settings and not deletes_values(path, revision)
+        return has_same_settings and not deletes_values(self._context.file(path))
 
     def _inventory_for(self, copy: ProductionPair, side: CheckedRevision) -> Contents:
         inventory = side.inventory

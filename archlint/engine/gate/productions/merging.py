@@ -2,39 +2,86 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
+from typing import Any
 
 from archlint.engine.findings.lazy_rows import LazyRows
-from archlint.engine.findings.results import Report, ReportedFinding, Since, Suppressed
-from archlint.engine.gate.deciding.change import ComparedProduction
+from archlint.engine.findings.listed_edits import ListedEdit
+from archlint.engine.findings.results import Report, ReportedFinding, Suppressed
 from archlint.engine.gate.deciding.new_findings import SUPPRESSOR_NAME
+from archlint.engine.gate.result import (
+    AdditionalResult,
+    ChangeSummary,
+    ComparedEnvironments,
+    EnvironmentResult,
+    GateResult,
+)
+from archlint.engine.live.other_production import states_load
 from archlint.engine.suppression.marking import with_findings
+from archlint.files.discovery import Source
 from archlint.files.inventory import ProductionPair
 from archlint.importers.selection.environments import production_of
+from archlint.manifest.text.reader import read
 from archlint.notes import Note
 from archlint.phrases import listed_names
 from archlint.plugin import ERROR, INFO, Trait
 from archlint.records import replace
 
-FurtherComparison = tuple[ProductionPair, ComparedProduction]
 
+def merge(environments: ComparedEnvironments, sources: Sequence[Source]) -> GateResult:
+    """Return the result of the primary environment with those of the additional ones.
 
-def merge_productions(first: ComparedProduction, name: str, others: Sequence[FurtherComparison]) -> Report:
-    """Return the report of the first production, called `name`, with the results of the `others` added.
-
-    Equal findings appear once, and name the productions that have them.
+    Equal findings appear once, and name the environments that have them.
     """
-    report = first.report
-    named_findings = list(_findings_of_first(report, name, others))
+    primary = environments.primary
+    additional = environments.additional
+    displaced = tuple(pair for pair in environments.pairs if pair.is_first)
+    report = primary.report
+    summary = primary.summary
+    for pair, other in additional:
+        is_paired = pair.before is not None and pair.after is not None
+        report = _with_results_of(report, pair, other.report, other.new_notes if is_paired else ())
+        if is_paired:
+            summary = _merge_summaries(summary, other.summary)
+    if environments.pairs or additional:
+        name = _first_production_name(environments.default, displaced)
+        report = with_findings(report, _merged_findings(primary, name, additional))
+    report = _with_environments(report, environments.read).with_notes(map(Note, _notes_on_load(additional, sources)))
+    touched = tuple(pair for pair, _ in additional if pair.name)
+    return GateResult(report, summary, displaced=displaced, other_productions=touched)
+
+
+def _merged_findings(first: EnvironmentResult, name: str, others: Sequence[AdditionalResult]) -> list[ReportedFinding]:
+    """Return the findings of the primary environment, called `name`, and what the change adds in the `others`."""
+    named_findings = list(_findings_of_first(first.report, name, others))
     for pair, other in others:
         named_findings += ((pair.name, finding) for finding in _new_findings_of(pair, other, first))
-        report = _with_results_of(report, pair, other.report)
     reports = [first.report, *(other.report for _, other in others)]
-    merged = _merge_equal_findings(named_findings)
-    return with_findings(report, (finding for finding in merged if not _is_used_elsewhere(finding, reports)))
+    return [finding for finding in _merge_equal_findings(named_findings) if not _is_used_elsewhere(finding, reports)]
 
 
-def with_environments(report: Report, names: Sequence[str]) -> Report:
+def _first_production_name(default: EnvironmentResult, displaced: Sequence[ProductionPair]) -> str:
+    """Return the name of the first production, or "" if it is the only one or the run has several systems.
+
+    `displaced` has the pair that was compared in place of the default, if the revisions chose different productions.
+    """
+    by_system = default.report.inventory.productions if default.report.inventory else ()
+    if len(by_system) != 1:
+        return ""
+    if displaced:
+        return displaced[0].name
+    return by_system[0].first if by_system[0].others else ""
+
+
+def _notes_on_load(others: Sequence[AdditionalResult], sources: Sequence[Source]) -> Iterator[str]:
+    """Yield a note for each manifest whose load was left out when further productions were checked."""
+    for source in sources:
+        names = [pair.after for pair, _ in others if pair.after and source.name in pair.manifests]
+        if names and states_load(read(source.content, source.name).data or {}):
+            yield f"checked {listed_names(names)} without load, as the load in {source.name} is for one environment"
+
+
+def _with_environments(report: Report, names: Sequence[str]) -> Report:
     """Return the report with these productions listed as read, and no longer as other environments."""
     inventory = report.inventory
     if inventory is None:
@@ -45,16 +92,22 @@ def with_environments(report: Report, names: Sequence[str]) -> Report:
     return replace(report, inventory=inventory)
 
 
-def results_of_further(report: Report) -> list[object]:
+def results_of_further(result: EnvironmentResult) -> list[object]:
     """Return the findings, notes and errors that an additional environment contributes to the merged report."""
-    since = report.since
-    assert since is not None
-    findings = (*report.unsuppressed, *report.newly_accepted, *since.fixed, *since.revealed, *since.accepted_worse)
-    return [*map(_equality_key, findings), *report.new_notes, *report.faults, *report.source_error_records]
+    report = result.report
+    summary = result.summary
+    findings = (
+        *report.unsuppressed,
+        *report.newly_accepted,
+        *summary.fixed,
+        *summary.revealed,
+        *summary.accepted_worse,
+    )
+    return [*map(_equality_key, findings), *result.new_notes, *report.faults, *report.source_error_records]
 
 
 def _findings_of_first(
-    report: Report, name: str, others: Sequence[FurtherComparison]
+    report: Report, name: str, others: Sequence[AdditionalResult]
 ) -> Iterator[tuple[str, ReportedFinding]]:
     """Yield the findings of the first production's report, each with the name of the production that it is about.
 
@@ -91,10 +144,10 @@ def _is_accepted_in(report: Report, finding: ReportedFinding) -> bool:
 
 
 def _new_findings_of(
-    pair: ProductionPair, other: ComparedProduction, first: ComparedProduction
+    pair: ProductionPair, other: EnvironmentResult, first: EnvironmentResult
 ) -> Iterator[ReportedFinding]:
     """Yield the findings that the change adds, accepts or reveals in a further production."""
-    yield from other.report.since.revealed if other.report.since else ()
+    yield from other.summary.revealed
     for finding in (*other.report.unsuppressed, *other.report.newly_accepted):
         # How well the manifest fits is reported only for the first production.
         if finding.file in pair.manifests and not finding.harm:
@@ -165,18 +218,13 @@ def _is_used_elsewhere(finding: ReportedFinding, reports: Sequence[Report]) -> b
     return False
 
 
-def _with_results_of(report: Report, pair: ProductionPair, other: Report) -> Report:
-    """Return the report with everything of a further production's report added, except its findings."""
-    assert report.since is not None
-    assert other.since is not None
-    is_paired = pair.before is not None and pair.after is not None
-    notes = other.new_notes if is_paired else ()
+def _with_results_of(report: Report, pair: ProductionPair, other: Report, notes: Sequence[Note]) -> Report:
+    """Return the report with these notes, and with the files, faults and errors of an additional environment."""
     files = report.summary.files + len(other.sources.keys() - report.sources.keys())
     components = report.summary.components + other.summary.components
     return replace(
         report,
         summary=replace(report.summary, files=files, components=components) if pair.after else report.summary,
-        since=_merge_since(report.since, other.since) if is_paired else report.since,
         sources={**other.sources, **report.sources},
         note_records=tuple(dict.fromkeys((*report.note_records, *notes))),
         faults=tuple(dict.fromkeys((*report.faults, *other.faults))),
@@ -192,20 +240,46 @@ def _new_errors(other: Report, first: Report) -> list[Note]:
     return [error for error in other.source_error_records if error not in first.note_records]
 
 
-def _merge_since(since: Since, other: Since) -> Since:
-    """Combine two productions' summaries of a change. Manifest edits are shared, so only the first's are kept."""
-    return replace(
-        since,
-        worse=since.worse | other.worse,
-        fixed=_union(since.fixed, other.fixed),
-        revealed=_union(since.revealed, other.revealed),
-        documented=_union(since.documented, other.documented),
-        accepted_worse=_union(since.accepted_worse, other.accepted_worse),
-        cautions=tuple(dict.fromkeys((*since.cautions, *other.cautions))),
-        edits=LazyRows(lambda: dict.fromkeys((*since.edits, *(edit for edit in other.edits if not edit.is_stated)))),
-    )
+def _merge_summaries(primary: ChangeSummary, other: ChangeSummary) -> ChangeSummary:
+    fields = {name: rule(getattr(primary, name), getattr(other, name)) for name, rule in MERGE_RULES.items()}
+    return ChangeSummary(**fields)
+
+
+def _primary_only(primary: object, other: object) -> object:
+    return primary
+
+
+def _distinct(primary: Sequence[Hashable], other: Sequence[Hashable]) -> tuple[Hashable, ...]:
+    return tuple(dict.fromkeys((*primary, *other)))
+
+
+def _merge_edits(primary: Sequence[ListedEdit], other: Sequence[ListedEdit]) -> Sequence[ListedEdit]:
+    """Return the edits of both environments. Those of manifests are shared, so only the primary's are kept."""
+    return LazyRows(lambda: dict.fromkeys((*primary, *(edit for edit in other if not edit.is_stated))))
 
 
 def _union(first: Sequence[ReportedFinding], second: Sequence[ReportedFinding]) -> tuple[ReportedFinding, ...]:
     """Return the findings of both sequences, with equal ones only once."""
     return tuple({_equality_key(finding): finding for finding in (*first, *second)}.values())
+
+
+MERGE_RULES: Mapping[str, Callable[[Any, Any], Any]] = {
+    "worse": frozenset.union,
+    "fixed": _union,
+    "revealed": _union,
+    "documented": _union,
+    "accepted_worse": _union,
+    "no_longer_judged": _primary_only,
+    "cautions": _distinct,
+    "edits": _merge_edits,
+    "cut_off": _primary_only,
+    "has_same_systems": _primary_only,
+    # All environments share the manifests and the code.
+    "named_edits": _primary_only,
+    "prolonged_waivers": _primary_only,
+    "expired_waivers": _primary_only,
+    "code_notes": _primary_only,
+    # An additional environment only contributes its new notes.
+    "base_notes": _primary_only,
+}
+"""How each field of `ChangeSummary` is merged."""

@@ -7,9 +7,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from posixpath import basename
 
 from archlint.engine.findings.results import FileVerdict
-from archlint.engine.gate.deciding.change import ComparedProduction
 from archlint.engine.gate.edits.lines import ChangedFile
 from archlint.engine.gate.file_coverage.unused_files import with_folders
+from archlint.engine.gate.result import EnvironmentResult
 from archlint.files.inventory import Contents, ProductionPair, Productions, Variant
 from archlint.files.revision import Revision
 from archlint.importers.selection.environments import PRODUCTION, production_of, read_path
@@ -22,7 +22,7 @@ _RENAMED_SHARE = 0.5
 """The share of its lines that a production keeps when it gets another name."""
 
 
-def pair_productions(default: ComparedProduction, revision: Revision) -> list[ProductionPair]:
+def pair_productions(default: EnvironmentResult, revision: Revision) -> list[ProductionPair]:
     """Return the pairs of base and head production environments that `default` hasn't compared.
 
     In `default`, each revision read its own first environment. If those aren't the same one, a pair with `is_first` is

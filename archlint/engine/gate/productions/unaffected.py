@@ -11,11 +11,11 @@ from collections.abc import Container, Mapping
 from functools import cache, cached_property
 
 from archlint.engine.findings.results import FileVerdict
-from archlint.engine.gate.deciding.change import ComparedProduction
 from archlint.engine.gate.edits.comments import changes_only_comments, is_edited, may_accept_findings
 from archlint.engine.gate.file_coverage.unused_files import with_folders
 from archlint.engine.gate.loading.sides import CheckedRevision
 from archlint.engine.gate.productions.pairing import charts_around
+from archlint.engine.gate.result import EnvironmentResult
 from archlint.files.discovery import shown_path
 from archlint.files.inventory import Contents, ProductionPair, Role
 from archlint.files.revision import Revision
@@ -31,7 +31,7 @@ _FILES_OF_CHART = ("Chart.yaml", "values", f"templates{os.sep}")
 class UnaffectedProductions:
     """Tells which further productions need no comparison. `verdicts` are those of the `first` production."""
 
-    def __init__(self, first: ComparedProduction, revision: Revision, verdicts: Mapping[str, FileVerdict]) -> None:
+    def __init__(self, first: EnvironmentResult, revision: Revision, verdicts: Mapping[str, FileVerdict]) -> None:
         self._first = first
         self._revision = revision
         self._read_by_first = {path for path, verdict in verdicts.items() if verdict.status == "compared"}

@@ -7,7 +7,6 @@ or waiver holds only for the change that adds it.
 
 from __future__ import annotations
 
-import datetime
 import os
 import re
 from collections.abc import Iterable, Iterator
@@ -18,6 +17,7 @@ from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.needed_ignores import PLACEHOLDER, NeededIgnore
 from archlint.engine.findings.results import EvidenceRow, ReportedFinding, Suppressed
 from archlint.engine.findings.sites import Site
+from archlint.engine.gate.suppression.diff import SuppressionDiff
 from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS
 from archlint.engine.running.worse import has_worsened
 from archlint.engine.suppression.admission import not_counted_row
@@ -27,9 +27,7 @@ from archlint.plugin import Trait
 from archlint.records import dataclass, replace
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.deciding.new_findings import Comparison
-    from archlint.engine.gate.loading.versions import Data, Version
-    from archlint.engine.request import Request
+    from archlint.engine.gate.revision_pair import RevisionPair
 
 _WITHOUT_HASH_COMMENTS = (".json", ".jsonc", ".bicep", ".bicepparam", ".xml", ".js", ".ts", ".go", ".java", ".cs")
 
@@ -49,10 +47,11 @@ class _NewAcceptance:
 class ChangeAcceptances:
     """The ignores and waivers that a change adds for the checks of changes, as a Suppressor."""
 
-    def __init__(self, comparison: Comparison, request: Request) -> None:
-        self._comparison = comparison
-        self._request = request
-        self._codes_of_change_checks = comparison.codes_of_changes
+    def __init__(self, change: RevisionPair) -> None:
+        self._change = change
+        self._request = change.context.request
+        self._diff = change.analysis(SuppressionDiff)
+        self._codes_of_change_checks = change.codes_of_changes
 
     def suppress(self, finding: ReportedFinding) -> Suppressed | None:
         """Return how a new ignore or waiver with a reason suppresses the finding. None without --allow-new-ignores."""
@@ -88,7 +87,7 @@ class ChangeAcceptances:
 
     @cached_property
     def _codes_of_checks_on_suppressions(self) -> frozenset[str]:
-        return self._comparison.after.report.codes_visiting(*ACCEPTANCE_SUBJECTS)
+        return self._change.after.report.codes_visiting(*ACCEPTANCE_SUBJECTS)
 
     def _line_for_ignore(self, finding: ReportedFinding) -> tuple[str, int]:
         """Return the file and line above which an ignore accepts the finding, and as few others as possible."""
@@ -99,7 +98,7 @@ class ChangeAcceptances:
         # In Terraform, prefer a line that the change edits: an ignore inside a module would cover its old callers too.
         for file, line in (finding_line, *finding.ignorable_at):
             is_hcl = file.endswith((".tf", ".tofu", ".hcl"))
-            if is_hcl and line in self._comparison.file(file).replaced:
+            if is_hcl and line in self._change.context.file(file).replaced:
                 return file, line
         return finding_line
 
@@ -111,7 +110,7 @@ class ChangeAcceptances:
         is_broken_reference = not finding.harm  # a manifest error has no harm score
         if is_broken_reference:
             return True
-        written_lines = self._comparison.file(finding.file).replaced
+        written_lines = self._change.context.file(finding.file).replaced
         return finding.place.line not in written_lines
 
     def _acceptances_of(self, finding: ReportedFinding) -> Iterator[_NewAcceptance]:
@@ -136,7 +135,7 @@ class ChangeAcceptances:
         """Return whether an ignore or a waiver is for the finding's project and production. Names repeat in others."""
         if acceptance.file == finding.file and not acceptance.productions:
             return True
-        report = self._comparison.after.report
+        report = self._change.after.report
         sites = report.scope.own_sites
         site = sites.get(report.deciding_system(finding))
         if site is None:  # the change has removed its system
@@ -152,44 +151,24 @@ class ChangeAcceptances:
     @cached_property
     def _acceptances(self) -> list[_NewAcceptance]:
         """Return all ignore comments and waivers that the change adds."""
-        return [*self._new_comments(), *self._new_waivers(self._request.today)]
+        return [*self._new_comments(), *self._new_waivers()]
 
     def _new_comments(self) -> Iterator[_NewAcceptance]:
-        """Yield the ignore comments in the changed files that none of these files had before."""
-        from archlint.engine.suppression.ignore_syntax import written_ignores
+        for name, ignore in self._diff.new_ignores():
+            suppression = Suppressed("inline", ignore.reason, is_new=True)
+            yield _NewAcceptance(ignore.names, ignore.reason, suppression, name, ((name, ignore.acts_on),))
 
-        for name in self._comparison.changed:
-            for ignore in written_ignores(self._comparison.file(name).new):
-                if ignore.text not in self._old_comment_lines:
-                    suppression = Suppressed("inline", ignore.reason, is_new=True)
-                    yield _NewAcceptance(ignore.names, ignore.reason, suppression, name, ((name, ignore.acts_on),))
-
-    @cached_property
-    def _old_comment_lines(self) -> str:
-        """Return the old lines with archlint comments of all changed files, so that a moved comment is not new."""
-        files = map(self._comparison.file, self._comparison.changed)
-        return "\n".join(line for file in files for line in file.old if "archlint:" in line)
-
-    def _new_waivers(self, today: datetime.date) -> Iterator[_NewAcceptance]:
-        for system, version in self._comparison.after.versions.items():
-            if system not in self._comparison.after.report.scope.systems:
+    def _new_waivers(self) -> Iterator[_NewAcceptance]:
+        for system, version in self._change.after.versions.items():
+            if system not in self._change.after.report.scope.systems:
                 continue
-            for waiver in added_waivers(self._comparison.matching.pair(system).old, version, today):
+            for waiver in self._diff.valid_new_waivers(system):
                 reason = str(waiver.get("reason", ""))
                 suppression = Suppressed("waiver", reason, str(waiver["until"]), is_new=True, at=waiver.get("at"))
                 text = f"{waiver.get('path', '')} {reason}"
                 productions = tuple(waiver.get("productions", ()))
                 checks = (str(waiver["check"]),)
                 yield _NewAcceptance(checks, text, suppression, version.document.name, (), productions)
-
-
-def added_waivers(old: Version | None, new: Version, today: datetime.date) -> Iterator[Data]:
-    """Yield the waivers that only the head version has, if they are filled in and have not ended."""
-    for waiver in new.data.get("waivers", ()):
-        is_new = old is None or waiver not in old.data.get("waivers", ())
-        is_filled_in = waiver.get("owner") and waiver.get("reason") != PLACEHOLDER
-        if is_new and is_filled_in and str(waiver.get("until", "")) >= today.isoformat():
-            yield waiver
 
 
 def _owner_of(file: str, site: Site, sites: Iterable[Site]) -> Site:

@@ -6,30 +6,31 @@ from collections import Counter
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.priority import LOSS_OF_DATA, is_practice
-from archlint.engine.findings.results import Cause, ReportedFinding
+from archlint.engine.findings.results import Cause, Report, ReportedFinding
 from archlint.engine.suppression.one_cause import AcceptedCauses
 from archlint.plugin import Trait
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.deciding.new_findings import Comparison
+    from archlint.engine.gate.deciding.new_findings import NewFindings
+    from archlint.engine.gate.revision_pair import RevisionPair
 
 
-def join_findings_of_one_edit(comparison: Comparison) -> None:
+def with_joined_findings(report: Report, new_findings: NewFindings) -> Report:
     """Give the safeguards lost through one edit a common cause, so they are shown and suppressed together."""
-    findings = comparison.after.report.findings
-    lost = [finding for finding in findings if _is_lost_safeguard(finding) and comparison.is_new(finding)]
+    findings = report.findings
+    lost = [finding for finding in findings if _is_lost_safeguard(finding) and new_findings.is_new(finding)]
     counts = Counter(map(_safeguard, lost))
     joined = {}
     for finding in lost:
         is_lost_in_several_places = counts[_safeguard(finding)] > 1
-        if is_lost_in_several_places and (cause := _edit_as_cause(finding, comparison)):
+        if is_lost_in_several_places and (cause := _edit_as_cause(finding, new_findings.change)):
             joined[finding.fingerprint] = replace(finding, causes=(*finding.causes, cause))
 
     # A new ignore on one of these findings also suppresses the others with its cause.
     causes = AcceptedCauses(finding for finding in joined.values() if finding.suppressed and finding.suppressed.is_new)
     extended = {fingerprint: causes.extend_to(finding) for fingerprint, finding in joined.items()}
-    comparison.set_findings(extended.get(finding.fingerprint, finding) for finding in findings)
+    return replace(report, findings=tuple(extended.get(finding.fingerprint, finding) for finding in findings))
 
 
 def _is_lost_safeguard(finding: ReportedFinding) -> bool:
@@ -45,16 +46,19 @@ def _safeguard(finding: ReportedFinding) -> tuple[str, str, str]:
     return finding.system, finding.selector, finding.key
 
 
-def _edit_as_cause(finding: ReportedFinding, comparison: Comparison) -> Cause | None:
+def _edit_as_cause(finding: ReportedFinding, change: RevisionPair) -> Cause | None:
     """Return the key of the one edit that the finding follows from, or None if that is not known."""
-    edits = comparison.with_edits(replace(finding, suppressed=None)).edits
-    lines = {(edit.file, edit.line) for edit in edits if edit.file in comparison.changed}
-    lines = {(file, line) for file, line in lines if comparison.file(file).values}
+    edits = change.with_edits(replace(finding, suppressed=None)).edits
+    lines = {(edit.file, edit.line) for edit in edits if edit.file in change.context.changed}
+    lines = {(file, line) for file, line in lines if change.context.file(file).values}
     if not lines:
         # A chart value that switches a block off can't be traced, so consider every edited value of the system.
-        system_files = comparison.after.report.scope.sites[finding.system].files
+        system_files = change.after.report.scope.sites[finding.system].files
         lines = {
-            (file, line) for file in comparison.changed if file in system_files for line in comparison.file(file).values
+            (file, line)
+            for file in change.context.changed
+            if file in system_files
+            for line in change.context.file(file).values
         }
     if len(lines) != 1:
         return None

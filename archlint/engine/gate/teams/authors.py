@@ -12,6 +12,7 @@ from archlint.engine.findings.places import place_of_field
 from archlint.engine.findings.results import Edit, RelatedPlace, Report, ReportedFinding, Suppressed
 from archlint.engine.gate.edits.rollback_advice import advise_rollback
 from archlint.engine.gate.matching.risks import has_less_exposure, is_worse_for_gate
+from archlint.engine.gate.suppression.diff import SuppressionDiff
 from archlint.engine.gate.teams.broken_references import broken_by_change, reference_of, removal_edits
 from archlint.engine.gate.teams.own_waivers import advise_waiver, find_accepting_waiver
 from archlint.engine.suppression.ignore_syntax import written_ignores
@@ -26,48 +27,49 @@ from archlint.records import replace
 from archlint.system.elements import Component
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.deciding.new_findings import Comparison
+    from archlint.engine.gate.deciding.new_findings import NewFindings
     from archlint.engine.gate.loading.added_loads import JoinedSystems
-    from archlint.engine.request import Request
     from archlint.system.elements import Element
 
 
 class Authors:
     """The systems that a change edits, among those that references join with them."""
 
-    def __init__(self, comparison: Comparison, joined: JoinedSystems, request: Request) -> None:
-        self._comparison = comparison
+    def __init__(self, new_findings: NewFindings, joined: JoinedSystems) -> None:
+        change = new_findings.change
+        self._change = change
+        self._new_findings = new_findings
         self._joined = joined
-        self._others = request.others
-        self._other_teams_files = {source.name for source in comparison.after.sources if source.is_other}
-        self._joint_edits = cache(lambda system: comparison.find_edits(system, joined.link_with))
+        self._others = change.context.request.others
+        self._other_teams_files = {source.name for source in change.after.sources if source.is_other}
+        self._joint_edits = cache(lambda system: change.find_causes(system, joined.link_with))
 
-    def undo_acceptances_of_others(self) -> None:
-        """Unsuppress the risks that the change adds to another system, even if that system had or accepted them."""
-        report = self._comparison.after.report
-        for finding in report.findings:
-            if self._newly_takes_down_edited_system(finding) or self._outgrows_a_waiver(finding):
-                self._comparison.count_as_new(finding)
+    def is_always_new(self, finding: ReportedFinding) -> bool:
+        """Return whether the change answers for a finding in another system, although that system already had it."""
+        return self._newly_takes_down_edited_system(finding) or self._outgrows_a_waiver(finding)
+
+    def without_suppressions_of_others(self, report: Report) -> Report:
+        """Return the report in which no other system suppresses a risk that the change adds to it."""
         findings = (
             replace(finding, suppressed=None) if self._is_accepted_by_others(finding) else finding
             for finding in report.findings
         )
-        self._comparison.set_findings(findings)
+        return replace(report, findings=tuple(findings))
 
     def _is_accepted_by_others(self, finding: ReportedFinding) -> bool:
         """Return whether a suppression in an unchanged system hides a risk that this change adds or worsens."""
         if finding.suppressed is None:
             return False
-        if self._newly_takes_down_edited_system(finding) or self._outgrows_a_waiver(finding):
+        if self.is_always_new(finding):
             return True
-        return not self._comparison.matching.existed_before(finding) and self._is_unchanged(finding.system)
+        return not self._change.matching.existed_before(finding) and self._is_unchanged(finding.system)
 
     def _outgrows_a_waiver(self, finding: ReportedFinding) -> bool:
         """Return whether a risk in another system now exceeds the `at` of an author's waiver, by any amount."""
-        before = self._comparison.matching.old.get(finding.fingerprint)
+        before = self._change.matching.old.get(finding.fingerprint)
         if before is None or not has_less_exposure(before, finding) or not self._is_unchanged(finding.system):
             return False
-        today = self._comparison.request.today
+        today = self._change.context.request.today
         return any(
             any(waivers_of(before, ways, today)) and not any(waivers_of(finding, ways, today))
             for ways in self._connecting_elements(finding)
@@ -85,18 +87,17 @@ class Authors:
 
         To their team it is no worse. But the change has added the dependency.
         """
-        before = self._comparison.matching.old.get(finding.fingerprint)
+        before = self._change.matching.old.get(finding.fingerprint)
         if before is None or not finding.lost or finding.severity < WARNING or not self._others.joined:
             return False
         # An outage finding's related places show what it takes down, so a new file there is a newly affected system.
         gained = {place.file for place in finding.related} - {place.file for place in before.related}
         # A manifest that has only moved has no base file of its name.
-        edited = gained & self._others.touched & self._comparison.before.report.sources.keys()
+        edited = gained & self._others.touched & self._change.before.report.sources.keys()
         return bool(edited) and self._is_unchanged(finding.system)
 
-    def report(self) -> Report:
-        """Return the head report with each new finding at its author's line, and without the others' old findings."""
-        report = self._comparison.after.report
+    def attributed(self, report: Report) -> Report:
+        """Return the report with each new finding at its author's line, and without the others' old findings."""
         placed = filter(None, map(self._place_for_author, report.findings))
         # A finding that is still in another team's export doesn't follow from this change.
         findings = [finding for finding in placed if finding.file not in self._other_teams_files]
@@ -117,13 +118,13 @@ class Authors:
     @cached_property
     def _files(self) -> dict[str, str]:
         """Return the manifest of each system after the change."""
-        return {name: version.document.name for name, version in self._comparison.after.versions.items()}
+        return {name: version.document.name for name, version in self._change.after.versions.items()}
 
     def _is_unchanged(self, system: str) -> bool:
         """Return whether the change leaves the system as it is."""
         file = self._files.get(system)
         return file in self._other_teams_files or (
-            file not in self._others.touched and not self._comparison.edits(system).fields
+            file not in self._others.touched and not self._change.causes(system).fields
         )
 
     @cached_property
@@ -142,7 +143,7 @@ class Authors:
             return finding
         if not self._is_joined(finding.system):
             return self._with_added_load(finding)
-        if finding.address is None and finding.code in self._comparison.codes_of_changes:  # already at its edit
+        if finding.address is None and finding.code in self._change.codes_of_changes:  # already at its edit
             return finding
         if not self._is_unchanged(finding.system):
             return self._in_edited_system(self._with_added_load(finding))
@@ -159,13 +160,13 @@ class Authors:
 
     def _follows_from_change(self, finding: ReportedFinding) -> bool:
         """Return whether the finding is new, or is documented in another system and so needs the author's line."""
-        is_documented = self._comparison.is_documented(finding) and self._is_unchanged(finding.system)
-        return is_documented or self._comparison.is_new(finding)
+        is_documented = self._new_findings.is_documented(finding) and self._is_unchanged(finding.system)
+        return is_documented or self._new_findings.is_new(finding)
 
     def _puts_own_data_at_risk(self, finding: ReportedFinding) -> bool:
         """Return whether the finding spreads to a flow, and an edited system writes directly to its datastore."""
         store = subject_of(finding, self._joined.after.workspace)
-        if not isinstance(store, Component) or not self._comparison.matching.has_blocking_new_harm(finding):
+        if not isinstance(store, Component) or not self._change.matching.has_blocking_new_harm(finding):
             return False
         return any(call.writes and call.system.name in self._edited_systems for call in store.incoming_calls)
 
@@ -203,7 +204,7 @@ class Authors:
         return replace(
             finding,
             file=edit.file,
-            place=_place_of(edit, self._comparison.file(edit.file).new),
+            place=_place_of(edit, self._change.context.file(edit.file).new),
             # None shows the whole line, which is only safe in a manifest.
             excerpt=None if edit.file in self._edited_manifests else "",
             elsewhere=f"{finding.system}/{finding.component}",
@@ -235,14 +236,14 @@ class Authors:
             for system in self._edited_systems:
                 # The empty route matches every edit.
                 routes = routes_around(subject, system) if subject and is_near else [()]
-                if edits := self._comparison.edits(system).at_routes(routes, finding):
+                if edits := self._change.causes(system).at_routes(routes, finding):
                     return edits
         return ()
 
     def _move_to_edits(self, finding: ReportedFinding, edits: Sequence[Edit], own_fix: str = "") -> ReportedFinding:
         """Move the finding to its first edit. Its fix starts with `own_fix`, or else with reverting the edit."""
         edit = edits[0]
-        place = _place_of(edit, self._comparison.file(edit.file).new)
+        place = _place_of(edit, self._change.context.file(edit.file).new)
         workspace = self._joined.after.workspace
         finding = moved(finding, edit.file, place, workspace, self._edited_manifests, own_fix or advise_rollback(edit))
         return self._apply_own_acceptances(replace(finding, edits=tuple(edits)))
@@ -253,32 +254,32 @@ class Authors:
         An ignore sets no limit, so it can't cover a risk that has grown. Such a finding gets advice on a waiver
         instead.
         """
-        comparison = self._comparison
+        change = self._change
         elements_by_system = self._connecting_elements(finding)
         for elements in elements_by_system:
-            if suppression := find_accepting_waiver(finding, elements, comparison):
+            if suppression := find_accepting_waiver(finding, elements, change):
                 return replace(finding, suppressed=suppression)
         element = next((element for elements in elements_by_system for element in elements), None)
-        before = comparison.matching.old.get(finding.fingerprint)
+        before = change.matching.old.get(finding.fingerprint)
         has_grown = before is not None and before.severity >= WARNING and is_worse_for_gate(finding, before)
         if element is not None and (has_grown or self._outgrows_a_waiver(finding)):
-            return replace(finding, waiver_advice=(advise_waiver(finding, element, comparison.request.today),))
+            return replace(finding, waiver_advice=(advise_waiver(finding, element, change.context.request.today),))
         return self._apply_existing_ignore(finding)
 
     def _apply_existing_ignore(self, finding: ReportedFinding) -> ReportedFinding:
         """Return the finding suppressed if its line has an ignore for it that predates the change."""
-        file = self._comparison.file(finding.file)
+        file = self._change.context.file(finding.file)
         for ignore in written_ignores(file.new):
             is_here = ignore.acts_on == finding.place.line and ignore.is_for(finding)
-            if is_here and any(ignore.text in line for line in file.old):
+            if is_here and not self._change.analysis(SuppressionDiff).is_new_ignore(finding.file, ignore):
                 return replace(finding, suppressed=Suppressed("inline", without_credentials(ignore.reason) or None))
         return finding
 
     def _is_excused(self, error: ReportedFinding) -> bool:
         """Return whether a manifest error is old, and either another team's or a reference that their change broke."""
-        if not self._comparison.matching.existed_before(error):
+        if not self._change.matching.existed_before(error):
             return False
-        return self._is_unchanged(error.system) or reference_of(error, self._comparison.after) is not None
+        return self._is_unchanged(error.system) or reference_of(error, self._change.after) is not None
 
     def _note_on_old_error(self, finding: ReportedFinding) -> Note | None:
         """Return the note that replaces an excused error of a manifest in the repository, or None."""
@@ -292,10 +293,10 @@ class Authors:
 
     def _at_removal(self, error: ReportedFinding) -> ReportedFinding:
         """Move an error on a cross-system reference to the edit that breaks it. Return any other error unchanged."""
-        reference = reference_of(error, self._comparison.after)
+        reference = reference_of(error, self._change.after)
         if reference is None or error.system not in self._joined.after.workspace.systems:
             return error
-        edits = removal_edits(error, reference, self._comparison, self._others)
+        edits = removal_edits(error, reference, self._change, self._others)
         if not edits:
             return error
         finding, own_fix = broken_by_change(error, reference)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.other_systems import UnreadSystem
@@ -12,19 +11,25 @@ from archlint.files.shell import shell_words
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.deciding.change import ComparedProduction
+    from archlint.engine.gate.context import GateContext
     from archlint.engine.gate.loading.sides import CheckedRevision
+    from archlint.engine.gate.result import EnvironmentResult
     from archlint.engine.request import Request
     from archlint.files.discovery import Source
+    from archlint.files.revision import Revision
 
 
 def without_broken_manifests(
-    compared: ComparedProduction, sources: Sequence[Source], request: Request
+    compared: EnvironmentResult, context: GateContext[Revision]
 ) -> tuple[Request, list[Source]] | None:
     """Return the request and the manifests without those that neither side can read, or None if there are none.
 
     A run whose manifests are all broken has nothing else to say, so these stay.
     """
+    request = context.request
+    sources = context.sources
+    if request.stand_in is not None:
+        return None
     others = request.others
     own_manifests = [DescribedSystem(source) for source in sources if not source.is_other]
     broken = [

@@ -12,9 +12,9 @@ from archlint.records import dataclass, replace
 
 if TYPE_CHECKING:
     from archlint.engine.findings.other_systems import OtherSystems, RemovedSystem
-    from archlint.engine.gate.deciding.change import CheckedChange
     from archlint.engine.gate.loading.sides import CheckedRevision
     from archlint.engine.gate.matching.systems import SystemPair
+    from archlint.engine.gate.revision_pair import RevisionPair
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,13 +43,13 @@ def reference_of(error: ReportedFinding, side: CheckedRevision) -> Reference | N
 
 
 def removal_edits(
-    error: ReportedFinding, reference: Reference, change: CheckedChange, others: OtherSystems
+    error: ReportedFinding, reference: Reference, change: RevisionPair, others: OtherSystems
 ) -> tuple[Edit, ...]:
     """Return the edits that take the target of a reference away, followed by those that may give it its new name."""
     for removed in others.removed:
         if removed.name == reference.system:
             return (_removal_of_system(removed, change),)
-    edits = change.edits(reference.system)
+    edits = change.causes(reference.system)
     name, _, topic = reference.target.partition("/")
     route = (COMPONENT, name, "topics", topic) if topic else (COMPONENT, name)
     pair = change.matching.pair(reference.system)
@@ -77,7 +77,7 @@ def _renaming(reference: Reference, pair: SystemPair) -> Edit:
     return Edit(file, line, new_name, reference.target)
 
 
-def _removal_of_system(removed: RemovedSystem, change: CheckedChange) -> Edit:
+def _removal_of_system(removed: RemovedSystem, change: RevisionPair) -> Edit:
     """Return the edit that renames a system, or that deletes its manifest."""
     base_files = {source.name for source in change.before.sources}
     for version in change.after.versions.values():

@@ -7,35 +7,35 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.between_systems import full_name, owner_of
 from archlint.engine.findings.fingerprint import COMPONENT, Route
-from archlint.engine.gate.deciding.lost_ends import component_now, findings_at_link
+from archlint.engine.gate.deciding.lost_ends import component_now, run_at_link
 from archlint.engine.gate.matching.systems import SystemPair
 from archlint.phrases import listed
 from archlint.production.edited_fields import UNPUBLISHED
 from archlint.system.elements import Consume, System, Topic
 
 if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.engine.gate.deciding.new_findings import Comparison
+    from archlint.engine.gate.deciding.check_runs import ChangeCheckRun
     from archlint.engine.gate.loading.added_loads import JoinedSystems
+    from archlint.engine.gate.revision_pair import RevisionPair
 
 _MAX_NAMED = 4
 
 
-def lost_publishers(comparison: Comparison, joined: JoinedSystems) -> Iterator[ReportedFinding]:
-    """Yield a finding for each topic that another team consumes and that loses its last publisher."""
-    edits = comparison.sides.edits
+def lost_publishers(change: RevisionPair, joined: JoinedSystems) -> Iterator[ChangeCheckRun]:
+    """Yield a run for each topic that another team consumes and that loses its last publisher."""
+    edits = change.edits
     # A system that cannot be read now is not among them: it has not stopped publishing.
     edited_systems = [
         pair for pair in edits.pairs if any(_may_end_a_publish(edit.change.route) for edit in edits.of(pair))
     ]
     for pair in edited_systems:
-        yield from _findings_on_abandoned_topics(pair, comparison, joined)
+        yield from _runs_on_abandoned_topics(pair, change, joined)
 
 
-def _findings_on_abandoned_topics(
-    pair: SystemPair, comparison: Comparison, joined: JoinedSystems
-) -> Iterator[ReportedFinding]:
-    """Yield a finding for each topic that this system leaves without a publisher while another one consumes it."""
+def _runs_on_abandoned_topics(
+    pair: SystemPair, change: RevisionPair, joined: JoinedSystems
+) -> Iterator[ChangeCheckRun]:
+    """Yield a run for each topic that this system leaves without a publisher while another one consumes it."""
     before = joined.before.workspace.systems.get(pair.old_name)
     old_publishes = {publish.topic: publish for publish in before.publishes} if before else {}
     systems = joined.after.workspace.systems
@@ -52,9 +52,7 @@ def _findings_on_abandoned_topics(
         stranded = [consume for consume in external if not _has_moved(consume, newly_published)]
         if stranded:
             names = listed(list(dict.fromkeys(map(_with_owner, stranded))), most=_MAX_NAMED)
-            yield from findings_at_link(
-                comparison, pair, old_publishes[old_topic], UNPUBLISHED, full_name(topic), names
-            )
+            yield run_at_link(change, pair, old_publishes[old_topic], UNPUBLISHED, full_name(topic), names)
 
 
 def _may_end_a_publish(route: Route) -> bool:

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.needed_ignores import PLACEHOLDER
 from archlint.engine.findings.places import route_of
+from archlint.engine.gate.suppression.diff import SuppressionDiff
 from archlint.engine.suppression.waivers import waiver_as_suppression
 from archlint.engine.suppression.worsened_findings import exposure_text
 from archlint.engine.teams.own_suppressions import waivers_of
@@ -15,29 +16,25 @@ from archlint.manifest.text.writing import scalar
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding, Suppressed
-    from archlint.engine.gate.deciding.new_findings import Comparison
+    from archlint.engine.gate.revision_pair import RevisionPair
     from archlint.system.elements import Element
 
 _ADVISED_TERM = datetime.timedelta(days=90)
 
 
-def find_accepting_waiver(
-    finding: ReportedFinding, ways: Sequence[Element], comparison: Comparison
-) -> Suppressed | None:
+def find_accepting_waiver(finding: ReportedFinding, ways: Sequence[Element], change: RevisionPair) -> Suppressed | None:
     """Return the suppression from a waiver on one of `ways`, the author's elements behind the finding, or None.
 
     A new waiver needs `--allow-new-ignores`. An existing one only covers a risk that has become worse if it sets `at`,
     the highest exposure that it accepts.
     """
-    request = comparison.request
+    request = change.context.request
     # Only findings that follow from the change get here, so one that the base had too counts as worse.
-    is_worse = finding.fingerprint in comparison.matching.old
+    is_worse = finding.fingerprint in change.matching.old
     for waiver in waivers_of(finding, ways, request.today):
-        old = comparison.matching.pair(waiver.system.name).old
         waiver_index = waiver.path[-1]
         waiver_data = (waiver.system.document.data or {})["waivers"][waiver_index]
-        is_new_waiver = old is None or waiver_data not in old.data.get("waivers", ())
-        if is_new_waiver:
+        if change.analysis(SuppressionDiff).is_new_waiver(waiver.system.name, waiver_data):
             if request.allow_new_ignores:
                 return waiver_as_suppression(waiver, is_new=True)
         elif waiver.spec.at is not None or not is_worse:

@@ -353,7 +353,7 @@ def test_load_that_is_not_followed(incomplete, assert_passes):
     assert_passes(*SINCE)
 
 
-@follows("configuration_changes.with_policy_changes")
+@follows("configuration_changes.configuration_change")
 def test_a_dropped_plugin(incomplete, assert_passes, monkeypatch):
     commit(
         {"archlint.yaml": MANIFEST + "services: {web: {}}\n", "archlint.toml": 'require-plugins = ["step-policy"]\n'}

@@ -1,0 +1,93 @@
+"""The first stage for one environment: checks both revisions, and adds the findings on the change itself."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from archlint.engine.gate.deciding.check_runs import with_runs
+from archlint.engine.gate.deciding.existing_suppressions import with_followed_suppressions, with_narrowed_suppressions
+from archlint.engine.gate.deciding.hidden_findings import hidden_risks
+from archlint.engine.gate.deciding.new_findings import NewFindings
+from archlint.engine.gate.deciding.repeated_findings import without_repeated_findings
+from archlint.engine.gate.edits.edited_sides import SideChecker, check_sides
+from archlint.engine.request import changes_cited_code
+from archlint.files.discovery import Source, may_cite_code
+from archlint.records import NamedTuple
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.code_notes import CodeNote
+    from archlint.engine.findings.results import FileVerdict, Report
+    from archlint.engine.gate.context import GateContext, SnapshotInput
+    from archlint.files.revision import Difference
+
+
+class HeadFindings(NamedTuple):
+    """All findings on the head and on the change. `report` doesn't yet suppress those that aren't new."""
+
+    report: Report
+    new_findings: NewFindings
+    code_notes: tuple[CodeNote, ...] = ()
+    unchecked_code: tuple[FileVerdict, ...] = ()
+
+
+def compare(context: GateContext[Difference], base_input: SnapshotInput, check_side: SideChecker) -> HeadFindings:
+    """Check both revisions, match their findings, and add the findings on the change itself.
+
+    A merge repeats this for each parent, and the fixtures of checks need nothing more.
+    """
+    change = check_sides(context, base_input, check_side)
+    new_findings = NewFindings(change)
+    report = _with_change_checks(change.after.report, new_findings)
+    code_notes: tuple[CodeNote, ...] = ()
+    unchecked_code: tuple[FileVerdict, ...] = ()
+    if _needs_code_review(context, base_input[1]):
+        from archlint.engine.gate.code.review import review_code
+
+        review = review_code(new_findings, report)
+        report = with_runs(report, review.runs)
+        code_notes = review.notes
+        unchecked_code = review.unchecked_files
+    report = with_narrowed_suppressions(report, new_findings)
+    report = with_followed_suppressions(report, change)
+    report = without_repeated_findings(report, new_findings)  # only now are all new findings known
+    if change.after.drafts:
+        from archlint.engine.gate.suppression.one_edit import with_joined_findings
+
+        report = with_joined_findings(report, new_findings)
+    return HeadFindings(report, new_findings, code_notes, unchecked_code)
+
+
+def _with_change_checks(report: Report, new_findings: NewFindings) -> Report:
+    """Return the head's report with the findings that need both reports, except those on code."""
+    change = new_findings.change
+    report = with_runs(report, hidden_risks(change))
+    if any(edit.effect for edit in change.edits.declared):
+        from archlint.engine.gate.deciding.manifest_findings import ManifestFindings
+
+        report = with_runs(report, ManifestFindings(new_findings).runs())
+    if change.edits.may_end_a_consume:
+        from archlint.engine.gate.deciding.lost_consumers import lost_consumers
+
+        report = with_runs(report, lost_consumers(change, report.findings))
+    if change.edits.pairs_with_stopped_service:
+        from archlint.engine.gate.deciding.stopped_services import stopped_services
+
+        report = with_runs(report, stopped_services(change))
+    if change.joined is not None:
+        from archlint.engine.gate.teams.lost_publishers import lost_publishers
+
+        report = with_runs(report, lost_publishers(change, change.joined))
+    return report
+
+
+def _needs_code_review(context: GateContext[Difference], base_sources: Sequence[Source]) -> bool:
+    """Return whether the change edits a manifest that cites code, or that code."""
+    if not context.is_primary:
+        return False  # all environments run the same code
+    revision = context.revision
+    # The base also has manifests outside this run. Those still exist, so they don't count as deleted.
+    names = {source.name for source in context.sources}
+    replaced = [source for source in base_sources if source.name in names or not revision.now.has(source.name)]
+    edited = set(replaced).symmetric_difference(context.sources) if revision.changed else ()
+    return any(map(may_cite_code, edited)) or changes_cited_code(revision, context.sources, context.request)

@@ -1,0 +1,130 @@
+"""The results of the gate's stages, and the only function that builds a report from them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.results import Since
+from archlint.engine.gate.file_coverage.coverage import FileCoverage
+from archlint.records import NamedTuple, dataclass, replace
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.code_notes import CodeNote
+    from archlint.engine.findings.listed_edits import ListedEdit
+    from archlint.engine.findings.other_systems import UnreadSystem
+    from archlint.engine.findings.results import (
+        Caution,
+        DatedWaiver,
+        Edit,
+        FileVerdict,
+        Report,
+        ReportedFinding,
+        UncheckedFinding,
+    )
+    from archlint.engine.gate.loading.sides import CheckedRevision
+    from archlint.engine.gate.revision_pair import RevisionPair
+    from archlint.engine.request import Request
+    from archlint.files.inventory import ProductionPair
+    from archlint.files.revision import Revision
+    from archlint.notes import Note
+
+
+class ChangeSummary(NamedTuple):
+    """The fields of `Since` that each environment has. `productions/merging.py` says how each is merged."""
+
+    worse: frozenset[str] = frozenset()
+    fixed: tuple[ReportedFinding, ...] = ()
+    revealed: tuple[ReportedFinding, ...] = ()
+    documented: tuple[ReportedFinding, ...] = ()
+    accepted_worse: tuple[ReportedFinding, ...] = ()
+    no_longer_judged: tuple[UncheckedFinding, ...] = ()
+    edits: Sequence[ListedEdit] = ()
+    named_edits: tuple[ListedEdit, ...] = ()
+    has_same_systems: bool = False
+    cut_off: frozenset[tuple[str, str]] = frozenset()
+    prolonged_waivers: tuple[DatedWaiver, ...] = ()
+    expired_waivers: tuple[DatedWaiver, ...] = ()
+    cautions: tuple[Caution, ...] = ()
+    code_notes: tuple[CodeNote, ...] = ()
+    base_notes: frozenset[Note] = frozenset()
+
+
+@dataclass(frozen=True, slots=True)
+class EnvironmentResult:
+    """What a change does to one environment. The snapshots name its files, even if it shares `change` with another."""
+
+    change: RevisionPair
+    before: CheckedRevision
+    after: CheckedRevision
+    head_report: Report
+    """All findings on the head and on the change, whether they are new or not."""
+    report: Report
+    """The report in which only new findings count. It has no `since` yet."""
+    summary: ChangeSummary
+    needed: tuple[UnreadSystem, ...]
+    """The systems that were not read, and that the change may harm."""
+    unchecked: tuple[FileVerdict, ...]
+    """The manifests in which added load was not followed to its end, and the files whose citations were not."""
+    unanswered: tuple[FileVerdict, ...]
+    """The files whose edits raise questions."""
+
+    @property
+    def new_notes(self) -> list[Note]:
+        return [note for note in self.report.note_records if note not in self.summary.base_notes]
+
+
+AdditionalResult = tuple["ProductionPair", EnvironmentResult]
+
+
+class ComparedEnvironments(NamedTuple):
+    """The results of all environments that a change touches."""
+
+    default: EnvironmentResult
+    """Each revision has read the environment that an audit reads."""
+    primary: EnvironmentResult
+    """It is `default`, unless the two revisions chose different environments."""
+    results: tuple[EnvironmentResult, ...]
+    """The primary result, and the additional ones that have no manifest errors."""
+    unchecked: tuple[FileVerdict, ...]
+    """The `unchecked` files of every comparison that was made."""
+    pairs: tuple[ProductionPair, ...] = ()
+    """The environments that `default` hasn't compared, whether the change touches them or not."""
+    additional: tuple[AdditionalResult, ...] = ()
+    """What the additional environments contribute. A removed one only reports what is lost."""
+    read: tuple[str, ...] = ()
+    """The additional environments that were compared, or shown to be unaffected."""
+
+
+class GateResult(NamedTuple):
+    """What a change does to all environments. The fields after `coverage` are those of `Since`."""
+
+    report: Report
+    summary: ChangeSummary
+    coverage: FileCoverage = FileCoverage()
+    displaced: tuple[ProductionPair, ...] = ()
+    other_productions: tuple[ProductionPair, ...] = ()
+    unread_deletions: tuple[Edit, ...] = ()
+    switched_off: tuple[str, ...] = ()
+
+
+def build_report(result: GateResult, revision: Revision, request: Request) -> Report:
+    """Return the report of the gate, with its comparison to the base `revision`."""
+    files = result.coverage.verdicts
+    if any(verdict.status == "not-judged" for verdict in files):
+        from archlint.engine.gate.file_coverage.steps import with_steps
+
+        files = with_steps(files, request)
+    has_difference = revision.changed or revision.moved_submodules or result.report.assumptions
+    since = Since(
+        revision.revision,
+        **result.summary._asdict(),
+        files=files,
+        displaced=result.displaced,
+        other_productions=result.other_productions,
+        unread_deletions=result.unread_deletions,
+        switched_off=result.switched_off,
+        is_same=bool(revision.commit) and not has_difference,
+        fails_if_not_judged=request.fail_on_not_judged,
+    )
+    return replace(result.report, since=since)
