@@ -256,7 +256,7 @@ def configurations_for(
     isolated = bool(options.get("isolated"))
     if revision is None:
         return Configurations(config_file, isolated, places)
-    from archlint.engine.gate.loading.configurations import ChangeConfigurations
+    from archlint.engine.gate.snapshots.configurations import ChangeConfigurations
 
     return ChangeConfigurations(config_file, isolated, places, revision, options.get("rules") or ())
 

@@ -31,8 +31,8 @@ from archlint.records import replace
 if TYPE_CHECKING:
     from archlint.engine.configuration.settings import SettingsOf
     from archlint.engine.findings.results import Report
-    from archlint.engine.gate.edits.edited_sides import SideChecker
-    from archlint.engine.gate.loading.sides import CheckedRevision
+    from archlint.engine.gate.snapshots.checking import SnapshotChecker
+    from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
     from archlint.engine.registry.registry import Registry
     from archlint.engine.suppression.baseline import Baseline
     from archlint.files.discovery import Source
@@ -264,7 +264,7 @@ def _with_accepted_risks(
 
 def _side_checker_for(
     settings_of: SettingsOf, registry: Registry, sources: Sequence[Source], request: Request
-) -> SideChecker:
+) -> SnapshotChecker:
     """Return the function that checks one side of a comparison. For live manifests it uses the cache, if allowed."""
     assert request.revision is not None
     # If the change edits code that a manifest cites, trials of those edits would wrongly get the cached report.
@@ -308,14 +308,14 @@ def _resolve_revision(request: Request) -> Request:
 
 def check_side(
     settings_of: SettingsOf, registry: Registry, sources: Sequence[Source], request: Request, admits: Admits
-) -> CheckedRevision:
+) -> RevisionSnapshot:
     """Check one side of a comparison, and return its report, sources and drafts."""
-    from archlint.engine.gate.loading.sides import CheckedRevision
+    from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
 
     report, linked = _check_whole_or_in_parts(sources, request, settings_of, registry, admits)
     if linked is None:
-        return CheckedRevision(report, sources, {}, request)
-    return CheckedRevision(report, sources, linked.drafts.of, request, linked.analyses)
+        return RevisionSnapshot(report, sources, {}, request)
+    return RevisionSnapshot(report, sources, linked.drafts.of, request, linked.analyses)
 
 
 def both_sides(request: Request) -> tuple[tuple[Request, Sequence[Source]], tuple[Request, Sequence[Source]]]:

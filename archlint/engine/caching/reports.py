@@ -20,7 +20,7 @@ from archlint.engine.findings.results import (
 )
 from archlint.engine.findings.scope import Scope
 from archlint.engine.findings.sites import Site
-from archlint.engine.gate.loading.sides import CheckedRevision
+from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
 from archlint.engine.live.drafting import draft_key
 from archlint.engine.live.drafts import Drafts
 from archlint.engine.live.errors import JoinError
@@ -49,7 +49,7 @@ if TYPE_CHECKING:
     from archlint.engine.request import Request
     from archlint.files.discovery import Source
 
-CheckSide = Callable[["SettingsOf", "Registry", Sequence["Source"], "Request", Admits], CheckedRevision]
+CheckSide = Callable[["SettingsOf", "Registry", Sequence["Source"], "Request", Admits], RevisionSnapshot]
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,7 +89,7 @@ class _CachedReport:
 class _CheckedSide:
     """One checked side of a comparison, and what the checks asked for."""
 
-    side: CheckedRevision
+    side: RevisionSnapshot
     settings: set[str]
     """The files whose settings were asked for."""
     standings: dict[tuple[str, ...], Standing]
@@ -123,10 +123,10 @@ class ReportCache:
         else:
             debug("cache: %s for the report", "miss" if self._cached_report is None else "hit")
 
-    def __call__(self, sources: Sequence[Source], request: Request, admits: Admits) -> CheckedRevision:
+    def __call__(self, sources: Sequence[Source], request: Request, admits: Admits) -> RevisionSnapshot:
         """Return one checked side: from the cache if possible, else by running the checks and caching the report."""
         if self._cached_report is not None:
-            return CheckedRevision(self._cached_report, sources, {}, request)
+            return RevisionSnapshot(self._cached_report, sources, {}, request)
         # Only the head's report is stored. The other sides are the base and edited copies.
         is_head = sources is self._sources and request.tree is self._request.tree
         if self._cache is None or not is_head:
@@ -298,7 +298,7 @@ class ReportCache:
         waiver_ends = (finding.suppressed.until for finding in cached.findings if finding.suppressed)
         return cached.day <= today and all(end is None or today <= end for end in waiver_ends)
 
-    def _cached_base(self, sources: Sequence[Source], request: Request, admits: Admits) -> CheckedRevision | None:
+    def _cached_base(self, sources: Sequence[Source], request: Request, admits: Admits) -> RevisionSnapshot | None:
         """Return the base revision of a comparison with today's cached report, or None if there is no such report.
 
         The run that let that revision pass has cached it. The side is still drafted, because the checks of changes need
@@ -316,7 +316,7 @@ class ReportCache:
         if not has_only_old_suppressions:
             return None
         debug("cache: hit for the report on the older revision")
-        return CheckedRevision(self._rebuild_report(cached, sources), sources, drafts, request)
+        return RevisionSnapshot(self._rebuild_report(cached, sources), sources, drafts, request)
 
     def _rebuild_report(self, cached: _CachedReport, sources: Sequence[Source]) -> Report:
         checks = all_checks(self._settings_of(source.name) for source in sources)

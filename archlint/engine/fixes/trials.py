@@ -107,7 +107,7 @@ class FixTrials:
 
 def _is_worse(finding: ReportedFinding, before: ReportedFinding) -> bool:
     """Return whether the gate would call the finding worse, because the gate will check the applied fix."""
-    from archlint.engine.gate.matching.risks import is_worse_for_gate
+    from archlint.engine.gate.matching.finding_keys import is_worse_for_gate
 
     return is_worse_for_gate(finding, before)
 

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.gate.deciding.check_runs import with_runs
-from archlint.engine.gate.deciding.existing_suppressions import with_followed_suppressions, with_narrowed_suppressions
-from archlint.engine.gate.deciding.hidden_findings import hidden_risks
+from archlint.engine.gate.change_checks.hidden_findings import hidden_risks
+from archlint.engine.gate.change_checks.repeated_findings import without_repeated_findings
+from archlint.engine.gate.change_checks.runs import with_runs
 from archlint.engine.gate.deciding.new_findings import NewFindings
-from archlint.engine.gate.deciding.repeated_findings import without_repeated_findings
-from archlint.engine.gate.edits.edited_sides import SideChecker, check_sides
+from archlint.engine.gate.snapshots.checking import SnapshotChecker, check_revisions
 from archlint.engine.request import changes_cited_code
 from archlint.files.discovery import Source, may_cite_code
+from archlint.plugin import Trait
 from archlint.records import NamedTuple
 
 if TYPE_CHECKING:
@@ -31,14 +31,16 @@ class HeadFindings(NamedTuple):
     unchecked_code: tuple[FileVerdict, ...] = ()
 
 
-def compare(context: GateContext[Difference], base_input: SnapshotInput, check_side: SideChecker) -> HeadFindings:
+def compare(
+    context: GateContext[Difference], base_input: SnapshotInput, check_snapshot: SnapshotChecker
+) -> HeadFindings:
     """Check both revisions, match their findings, and add the findings on the change itself.
 
     A merge repeats this for each parent, and the fixtures of checks need nothing more.
     """
-    change = check_sides(context, base_input, check_side)
+    change = check_revisions(context, base_input, check_snapshot)
     new_findings = NewFindings(change)
-    report = _with_change_checks(change.after.report, new_findings)
+    report = _with_change_checks(change.head.report, new_findings)
     code_notes: tuple[CodeNote, ...] = ()
     unchecked_code: tuple[FileVerdict, ...] = ()
     if _needs_code_review(context, base_input[1]):
@@ -48,10 +50,12 @@ def compare(context: GateContext[Difference], base_input: SnapshotInput, check_s
         report = with_runs(report, review.runs)
         code_notes = review.notes
         unchecked_code = review.unchecked_files
-    report = with_narrowed_suppressions(report, new_findings)
-    report = with_followed_suppressions(report, change)
+    if any(finding.suppressed or Trait.UNUSED_ACCEPTANCE in finding.traits for finding in report.with_subsumed):
+        from archlint.engine.gate.suppression.existing_suppressions import with_existing_suppressions
+
+        report = with_existing_suppressions(report, new_findings)
     report = without_repeated_findings(report, new_findings)  # only now are all new findings known
-    if change.after.drafts:
+    if change.head.drafts:
         from archlint.engine.gate.suppression.one_edit import with_joined_findings
 
         report = with_joined_findings(report, new_findings)
@@ -63,19 +67,19 @@ def _with_change_checks(report: Report, new_findings: NewFindings) -> Report:
     change = new_findings.change
     report = with_runs(report, hidden_risks(change))
     if any(edit.effect for edit in change.edits.declared):
-        from archlint.engine.gate.deciding.manifest_findings import ManifestFindings
+        from archlint.engine.gate.change_checks.manifest_findings import ManifestFindings
 
         report = with_runs(report, ManifestFindings(new_findings).runs())
     if change.edits.may_end_a_consume:
-        from archlint.engine.gate.deciding.lost_consumers import lost_consumers
+        from archlint.engine.gate.change_checks.lost_consumers import lost_consumers
 
         report = with_runs(report, lost_consumers(change, report.findings))
     if change.edits.pairs_with_stopped_service:
-        from archlint.engine.gate.deciding.stopped_services import stopped_services
+        from archlint.engine.gate.change_checks.stopped_services import stopped_services
 
         report = with_runs(report, stopped_services(change))
     if change.joined is not None:
-        from archlint.engine.gate.teams.lost_publishers import lost_publishers
+        from archlint.engine.gate.change_checks.lost_publishers import lost_publishers
 
         report = with_runs(report, lost_publishers(change, change.joined))
     return report

@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from functools import cache, cached_property
 from typing import TYPE_CHECKING, Final, Generic, TypeVar
 
-from archlint.engine.gate.edits.lines import ChangedFile
+from archlint.engine.gate.diff.lines import ChangedFile
 from archlint.files.discovery import shown_path
 from archlint.files.old_manifests import old_manifests
 from archlint.records import replace
@@ -80,12 +80,12 @@ def input_for_base(revision: Revision, sources: Sequence[Source], request: Reque
         base_manifests = [source for source in committed if source.name not in request.others.replaced]
         sources = [*base_manifests, *request.others.copies]
     # A second production, such as another region, is only checked for the manifests that have it.
-    further_manifests: set[str] = set()
+    additional_manifests: set[str] = set()
     for pair in request.productions:
         if not pair.is_first:
-            further_manifests.update(pair.manifests)
-    if further_manifests:
-        sources = [source for source in sources if source.name in further_manifests]
+            additional_manifests.update(pair.manifests)
+    if additional_manifests:
+        sources = [source for source in sources if source.name in additional_manifests]
     # `--set` and `--scale-load` only apply to the head, so the findings that they cause count as new.
     plain_request = replace(request, overrides=(), scale_load=None)
     return replace(plain_request, revision=revision, tree=revision.tree, allow_empty=True), sources

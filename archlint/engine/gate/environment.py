@@ -10,13 +10,13 @@ from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.lazy_rows import LazyRows
+from archlint.engine.gate.attribution.explaining import explained
 from archlint.engine.gate.comparison import HeadFindings, compare
 from archlint.engine.gate.context import GateContext, input_for_base
-from archlint.engine.gate.edits.explaining import explained
 from archlint.engine.gate.file_coverage.notes import existing_notes
 from archlint.engine.gate.result import EnvironmentResult
 from archlint.engine.gate.summary import summarise
-from archlint.engine.gate.suppression.new_ignores import ChangeAcceptances
+from archlint.engine.gate.suppression.new_ignores import ChangeSuppressions
 from archlint.engine.suppression.marking import Suppressor, suppressed
 from archlint.files.log import debug
 from archlint.notes import Note
@@ -26,8 +26,8 @@ if TYPE_CHECKING:
     from archlint.engine.findings.other_systems import UnreadSystem
     from archlint.engine.findings.results import FileVerdict, Report, UncheckedFinding
     from archlint.engine.gate.deciding.new_findings import NewFindings
-    from archlint.engine.gate.edits.edited_sides import SideChecker
     from archlint.engine.gate.revision_pair import RevisionPair
+    from archlint.engine.gate.snapshots.checking import SnapshotChecker
     from archlint.engine.suppression.baseline import Baseline
     from archlint.files.revision import Revision
 
@@ -35,13 +35,13 @@ _COMPARING = "comparing %s (%s) with the working tree: %d files differ"
 
 
 def compare_environment(
-    context: GateContext[Revision], check_side: SideChecker, baselines: Sequence[Baseline]
+    context: GateContext[Revision], check_snapshot: SnapshotChecker, baselines: Sequence[Baseline]
 ) -> EnvironmentResult:
     """Compare one environment with the base revision, and return a result in which only new findings count."""
 
     def compare_with(base: Revision) -> HeadFindings:
         debug(_COMPARING, base.revision, base.commit[:12], len(base.changed))
-        return compare(context.against(base), input_for_base(base, context.sources, context.request), check_side)
+        return compare(context.against(base), input_for_base(base, context.sources, context.request), check_snapshot)
 
     # 1. Check both revisions, match their findings, and add the findings on the change itself.
     head = compare_with(context.revision)
@@ -69,11 +69,11 @@ def compare_environment(
     # 8. Name the errors and faults of the base, and tell the notes that it had too.
     report = _with_base_problems(report, change).with_notes(_notes_on_unchecked(summary.no_longer_judged))
     summary = summary._replace(base_notes=existing_notes(report, change))
-    unchecked_loads = change.joined.unfollowed if change.joined else ()
+    unchecked_loads = change.joined.unchecked if change.joined else ()
     return EnvironmentResult(
         change=change,
-        before=change.before,
-        after=change.after,
+        base=change.base,
+        head=change.head,
         head_report=head.report,
         report=report.with_notes(_notes_on_leases(change)),
         summary=summary,
@@ -88,9 +88,9 @@ def _with_risks_of_other_teams(head: HeadFindings) -> HeadFindings:
     joined = head.new_findings.change.joined
     if joined is None:
         return head
-    from archlint.engine.gate.teams.authors import Authors
+    from archlint.engine.gate.teams.attribution import CrossSystemAttribution
 
-    attribution = Authors(head.new_findings, joined)
+    attribution = CrossSystemAttribution(head.new_findings, joined)
     return head._replace(
         new_findings=head.new_findings.including(filter(attribution.is_always_new, head.report.findings)),
         report=attribution.without_suppressions_of_others(head.report),
@@ -110,18 +110,18 @@ def _attributed(head: HeadFindings) -> Report:
     joined = head.new_findings.change.joined
     if joined is None:
         return head.report
-    from archlint.engine.gate.teams.authors import Authors
+    from archlint.engine.gate.teams.attribution import CrossSystemAttribution
 
-    return Authors(head.new_findings, joined).attributed(head.report)
+    return CrossSystemAttribution(head.new_findings, joined).attributed(head.report)
 
 
 def _decided(report: Report, new_findings: NewFindings, baselines: Sequence[Baseline]) -> Report:
     """Return the report in which only new findings count, each with its edits and the ignores that would accept it."""
     change = new_findings.change
     report = _with_base_fingerprints(report, change)
-    acceptances = ChangeAcceptances(change)
+    suppressions = ChangeSuppressions(change)
     # The first suppressor that fits is reported.
-    suppressors: list[Suppressor] = [acceptances, new_findings]
+    suppressors: list[Suppressor] = [suppressions, new_findings]
     if baselines:
         from archlint.engine.suppression.baseline_match import BaselineMatch
 
@@ -136,7 +136,7 @@ def _decided(report: Report, new_findings: NewFindings, baselines: Sequence[Base
         return report
     from archlint.engine.gate.suppression.suggested_ignores import with_needed_ignores
 
-    return with_needed_ignores(report, suppressors, acceptances.needed_ignore)
+    return with_needed_ignores(report, suppressors, suppressions.needed_ignore)
 
 
 def _with_base_fingerprints(report: Report, change: RevisionPair) -> Report:
@@ -146,7 +146,7 @@ def _with_base_fingerprints(report: Report, change: RevisionPair) -> Report:
         return report
     findings = []
     for finding in report.findings:
-        base_finding = matching.old.get(finding.fingerprint)
+        base_finding = matching.base_finding_of.get(finding.fingerprint)
         findings.append(
             replace(finding, earlier=(*finding.earlier, base_finding.fingerprint)) if base_finding else finding
         )
@@ -155,7 +155,7 @@ def _with_base_fingerprints(report: Report, change: RevisionPair) -> Report:
 
 def _with_base_problems(report: Report, change: RevisionPair) -> Report:
     """Return the report with the faults that only the base has, and with notes in place of the errors that it had."""
-    base = change.before.report
+    base = change.base.report
     known = {(fault.kind, fault.name) for fault in report.faults}
     base_faults = (fault for fault in base.faults if (fault.kind, fault.name) not in known)
     name = change.context.revision.name
@@ -173,7 +173,7 @@ def _notes_on_unchecked(findings: Iterable[UncheckedFinding]) -> list[Note]:
 
 
 def _notes_on_leases(change: RevisionPair) -> Iterable[Note]:
-    if not any(draft.layers.declared_links for draft in change.after.drafts.values()):
+    if not any(draft.layers.declared_links for draft in change.head.drafts.values()):
         return ()
     from archlint.engine.gate.file_coverage.overridden_leases import overridden_lease_notes
 

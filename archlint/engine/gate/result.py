@@ -22,8 +22,8 @@ if TYPE_CHECKING:
         ReportedFinding,
         UncheckedFinding,
     )
-    from archlint.engine.gate.loading.sides import CheckedRevision
     from archlint.engine.gate.revision_pair import RevisionPair
+    from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
     from archlint.engine.request import Request
     from archlint.files.inventory import ProductionPair
     from archlint.files.revision import Revision
@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
 
 class ChangeSummary(NamedTuple):
-    """The fields of `Since` that each environment has. `productions/merging.py` says how each is merged."""
+    """The fields of `Since` that each environment has. `environments/merging.py` says how each is merged."""
 
     worse: frozenset[str] = frozenset()
     fixed: tuple[ReportedFinding, ...] = ()
@@ -55,8 +55,8 @@ class EnvironmentResult:
     """What a change does to one environment. The snapshots name its files, even if it shares `change` with another."""
 
     change: RevisionPair
-    before: CheckedRevision
-    after: CheckedRevision
+    base: RevisionSnapshot
+    head: RevisionSnapshot
     head_report: Report
     """All findings on the head and on the change, whether they are new or not."""
     report: Report

@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, Final, TypeVar, cast
 
 from archlint.engine.findings.fingerprint import Route, route_steps
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.gate.deciding.lost_parts import LostParts
-from archlint.engine.gate.edits.classified_edits import ClassifiedEdit, ClassifiedEdits
-from archlint.engine.gate.edits.listing import EditList
-from archlint.engine.gate.loading.sides import system_of
-from archlint.engine.gate.matching.findings import Matching
-from archlint.engine.gate.matching.pairing import Pairing
+from archlint.engine.gate.diff.classified_edits import ClassifiedEdit, ClassifiedEdits
+from archlint.engine.gate.diff.coverage_diff import CoverageDiff
+from archlint.engine.gate.diff.listing import EditList
+from archlint.engine.gate.matching.findings import FindingMatches
+from archlint.engine.gate.matching.pairing import ElementPairing
+from archlint.engine.gate.snapshots.revision_snapshot import system_of
 from archlint.engine.running.subjects import CHANGE_SUBJECTS, CODE_SUBJECTS
 from archlint.manifest.text.tree import value_at
 from archlint.records import NamedTuple, replace
@@ -21,28 +21,28 @@ from archlint.version import BUILT_IN
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
+    from archlint.engine.gate.attribution.causes import CauseFinder
+    from archlint.engine.gate.attribution.reverting import LinkWithOthers
     from archlint.engine.gate.context import GateContext
-    from archlint.engine.gate.edits.causes import Edits
-    from archlint.engine.gate.edits.reverting import LinkWithOthers
-    from archlint.engine.gate.loading.added_loads import JoinedSystems
-    from archlint.engine.gate.loading.rewriting import Rewrite
-    from archlint.engine.gate.loading.sides import CheckedRevision
     from archlint.engine.gate.matching.systems import SystemPair
+    from archlint.engine.gate.snapshots.added_loads import JoinedSystems
+    from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
+    from archlint.engine.gate.snapshots.rewriting import Rewrite
     from archlint.files.revision import Difference
 
 _MOST_TRIED = 20
 _Analysis = TypeVar("_Analysis")
-_CheckCopy = Callable[[Sequence["Rewrite"]], "CheckedRevision | None"]
+_CheckCopy = Callable[[Sequence["Rewrite"]], "RevisionSnapshot | None"]
 
 
 class EditedCopies(NamedTuple):
     """Copies of the snapshots that show what a finding depends on. A copy is None if it isn't needed."""
 
-    before_with_new_entries: CheckedRevision | None = None
+    base_with_head_entries: RevisionSnapshot | None = None
     """The documented base, with the entries of flows that the head guesses."""
-    after_with_old_demands: CheckedRevision | None = None
+    head_with_base_demands: RevisionSnapshot | None = None
     """The head with the loads, objectives and limits that the change removes from a live manifest."""
-    after_with_old_values: CheckedRevision | None = None
+    head_with_base_values: RevisionSnapshot | None = None
     """The head with the base value of each manifest field that the change deletes or relaxes."""
 
 
@@ -57,41 +57,39 @@ class RevisionPair:
         self,
         context: GateContext[Difference],
         edits: ClassifiedEdits,
-        before_with_new_facts: CheckedRevision,
-        before_with: _CheckCopy,
-        after_with: _CheckCopy,
+        documented_base: RevisionSnapshot,
+        base_with: _CheckCopy,
+        head_with: _CheckCopy,
         copies: EditedCopies,
         joined: JoinedSystems | None = None,
     ) -> None:
         self.context: Final = context
         self.edits: Final = edits
-        self.before: Final = edits.pairing.before
-        self.after: Final = edits.pairing.after
-        self.before_with_new_facts: Final = before_with_new_facts
+        self.base: Final = edits.pairing.base
+        self.head: Final = edits.pairing.head
+        self.documented_base: Final = documented_base
         """With a first live manifest, a new `from` and newly measured values. Without any, it is the base."""
-        self.before_with: Final = before_with
+        self.base_with: Final = base_with
         """Checks the documented base with further values."""
-        self.after_with: Final = after_with
+        self.head_with: Final = head_with
         self.copies: Final = copies
         self.joined: Final = joined
         """The systems that references join with the changed ones, if the run has several."""
-        self.codes_of_changes: Final = self.after.report.codes_visiting(*CHANGE_SUBJECTS)
+        self.codes_of_changes: Final = self.head.report.codes_visiting(*CHANGE_SUBJECTS)
         self.edit_list: Final = EditList(edits, context.revision, context.file)
 
         self.match: Final = cache(self._match)
-        self.matching: Final = self.match(before_with_new_facts, self.after)
-        self.matching_as_written: Final = self.match(self.before, self.after)
+        self.matching: Final = self.match(documented_base, self.head)
+        self.matching_as_written: Final = self.match(self.base, self.head)
         # Both take the name of a system.
         self.causes: Final = cache(self.find_causes)
-        self.coverage: Final = cache(lambda name: LostParts(self.matching.pair(name), context.file, context.changed))
+        self.coverage: Final = cache(lambda name: CoverageDiff(self.matching.pair(name), context.file, context.changed))
         self._analyses: dict[object, object] = {}
 
-    def with_other_after(self, trial: CheckedRevision) -> RevisionPair:
+    def with_other_head(self, trial: RevisionSnapshot) -> RevisionPair:
         """Return the same base paired with `trial`, an edited copy of the head."""
-        edits = ClassifiedEdits(Pairing(self.before, trial), is_first=False)
-        return RevisionPair(
-            self.context, edits, self.before_with_new_facts, self.before_with, self.after_with, EditedCopies()
-        )
+        edits = ClassifiedEdits(ElementPairing(self.base, trial), is_first=False)
+        return RevisionPair(self.context, edits, self.documented_base, self.base_with, self.head_with, EditedCopies())
 
     def analysis(self, analyse: Callable[[RevisionPair], _Analysis]) -> _Analysis:
         """Return `analyse(self)`. It is computed once, so all rules share it."""
@@ -99,27 +97,27 @@ class RevisionPair:
             self._analyses[analyse] = analyse(self)
         return cast("_Analysis", self._analyses[analyse])
 
-    def _match(self, before: CheckedRevision, after: CheckedRevision) -> Matching:
+    def _match(self, base: RevisionSnapshot, head: RevisionSnapshot) -> FindingMatches:
         """Match the findings of any two snapshots."""
-        is_as_written = before is self.before and after is self.after
-        return Matching(before, after, self.edits.pairing if is_as_written else None)
+        is_as_written = base is self.base and head is self.head
+        return FindingMatches(base, head, self.edits.pairing if is_as_written else None)
 
     @property
     def drafted_systems(self) -> list[SystemPair]:
         """Return the systems that the head drafts from deployment files."""
-        return [self.matching.pair(system_of(draft)) for draft in self.after.drafts.values()]
+        return [self.matching.pair(system_of(draft)) for draft in self.head.drafts.values()]
 
-    def find_causes(self, system: str, link: LinkWithOthers | None = None) -> Edits:
+    def find_causes(self, system: str, link: LinkWithOthers | None = None) -> CauseFinder:
         """Return the edits of one system, in the changed files that a draft has read. `link` is for their trials."""
-        from archlint.engine.gate.edits.causes import Edits
-        from archlint.engine.gate.edits.reverting import RevertTrials
+        from archlint.engine.gate.attribution.causes import CauseFinder
+        from archlint.engine.gate.attribution.reverting import RevertTrials
 
         context = self.context
-        drafts = (*self.before.drafts.values(), *self.after.drafts.values())
+        drafts = (*self.base.drafts.values(), *self.head.drafts.values())
         read_files = {name for draft in drafts for name in draft.files}
         changed = [name for name in context.changed if name in read_files]
         trials = RevertTrials(self.matching, system, context.request, context.settings_of, link)
-        return Edits(self.matching.pair(system), self.edits.diff, context.file, changed, trials)
+        return CauseFinder(self.matching.pair(system), self.edits.diff, context.file, changed, trials)
 
     def differs_only_by_form(self, finding: ReportedFinding) -> bool:
         """Return whether a built-in check's risk comes or goes in a change that only renames or reformats.
@@ -129,7 +127,7 @@ class RevisionPair:
         if not finding.harm or not self.edits.has_same_facts:
             return False
         # A plugin's check may depend on names, or on its own `x-` blocks.
-        rules = (rule for rule in self.after.report.rules if rule.definition.code == finding.code)
+        rules = (rule for rule in self.head.report.rules if rule.definition.code == finding.code)
         return all(rule.distribution == BUILT_IN for rule in rules)
 
     def edits_that_remove_finding(self, finding: ReportedFinding) -> list[ClassifiedEdit]:
@@ -137,13 +135,13 @@ class RevisionPair:
 
         Each edit is reverted alone, nearest first, to see if the finding returns. If none does, return the nearest.
         """
-        edits = self.edits.deleted_or_eased
+        edits = self.edits.deleted_or_relaxed
         if len(edits) == 1:
             return edits
         route = route_steps(finding.path)
         nearest = sorted(edits, key=lambda edit: _distance(edit, route))[:_MOST_TRIED]
         removing = [
-            edit for edit in nearest if self.causes(edit.pair.name).reverting.has_with_old_value(edit.change, finding)
+            edit for edit in nearest if self.causes(edit.pair.name).reverting.has_with_base_value(edit.change, finding)
         ]
         return removing or nearest[:1]
 
@@ -152,7 +150,7 @@ class RevisionPair:
         if finding.suppressed is not None or finding.code in MANIFEST_ERRORS or finding.edits or finding.elsewhere:
             return finding
         is_of_change = finding.code in self.codes_of_changes
-        is_about_source_code = is_of_change and finding.code in self.after.report.codes_visiting(*CODE_SUBJECTS)
+        is_about_source_code = is_of_change and finding.code in self.head.report.codes_visiting(*CODE_SUBJECTS)
         if is_about_source_code:
             return finding  # an edit would quote the source code, which may hold a secret
         edits = self.causes(finding.system).to_show(finding, is_of_change=is_of_change)
@@ -162,6 +160,6 @@ class RevisionPair:
 def _distance(edit: ClassifiedEdit, route: Route) -> tuple[bool, bool]:
     """Return a sort key: edits of the route's part or of a flow that enters it first, with weakenings last on a tie."""
     # The first two steps of a path or route are a section and a name. Only a flow has an `entry`.
-    entry = value_at(edit.change.location.version.merged, (*edit.change.location.path[:2], "entry"))
+    entry = value_at(edit.change.location.snapshot.merged, (*edit.change.location.path[:2], "entry"))
     is_near = edit.change.route[:2] == route[:2] or (entry,) == route[1:2]
     return not is_near, edit.has_effect("weakened")

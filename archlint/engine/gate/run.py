@@ -11,10 +11,9 @@ from archlint.engine.gate.context import GateContext, input_for_base
 from archlint.engine.gate.environment import compare_environment
 from archlint.engine.gate.file_coverage.coverage import FileCoverage
 from archlint.engine.gate.file_coverage.notes import changed_policy, gate_notes
-from archlint.engine.gate.file_coverage.uncompared import verdicts_on_unread_files, verdicts_without_base
-from archlint.engine.gate.loading.base_errors import with_base_errors_corrected
+from archlint.engine.gate.file_coverage.unchecked_files import verdicts_on_unread_files, verdicts_without_base
 from archlint.engine.gate.result import ComparedEnvironments, EnvironmentResult, GateResult, build_report
-from archlint.engine.gate.teams.broken_manifests import without_broken_manifests
+from archlint.engine.gate.snapshots.base_errors import with_base_errors_corrected
 from archlint.engine.suppression.admission import admit_all
 from archlint.engine.teams.coverage import with_others_named
 from archlint.files.live_manifests import is_live
@@ -26,8 +25,8 @@ from archlint.records import NamedTuple, replace
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report, ReportedFinding
     from archlint.engine.fixes.stage import FixTrialResults
-    from archlint.engine.gate.edits.edited_sides import SideChecker
-    from archlint.engine.gate.loading.sides import CheckedRevision
+    from archlint.engine.gate.snapshots.checking import SnapshotChecker
+    from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
     from archlint.engine.request import Request
     from archlint.engine.suppression.baseline import Baseline
     from archlint.files.discovery import Source
@@ -37,7 +36,7 @@ if TYPE_CHECKING:
 class GateEngine(NamedTuple):
     """What the gate needs from the rest of a run."""
 
-    checker_for: Callable[[Sequence[Source], Request], SideChecker]
+    checker_for: Callable[[Sequence[Source], Request], SnapshotChecker]
     try_fixes: Callable[[Report, Sequence[Source], Request, Report, Sequence[ReportedFinding]], FixTrialResults]
     baselines: Sequence[Baseline]
 
@@ -48,10 +47,10 @@ def check_change(context: GateContext[Revision], engine: GateEngine) -> Report:
     context, default, corrections = _compare_default(context, engine)
     # 2. Compare the other environments that the change touches, and merge the results.
     # 3. Give each changed deployment file a verdict.
-    if context.revision.commit and any(map(is_live, (*default.before.sources, *context.sources))):
+    if context.revision.commit and any(map(is_live, (*default.base.sources, *context.sources))):
+        from archlint.engine.gate.environments.comparison import compare_environments
+        from archlint.engine.gate.environments.merging import merge
         from archlint.engine.gate.file_coverage.deployment_files import with_deployment_files
-        from archlint.engine.gate.productions.comparison import compare_environments
-        from archlint.engine.gate.productions.merging import merge
 
         compare = partial(_compare_and_try_fixes, engine=engine)
         environments = compare_environments(default, context, compare, _baselined(engine.baselines))
@@ -80,18 +79,21 @@ def _compare_default(
         default_context = context.for_environments((), context.sources)
         result = _compare(default_context, engine)
         # Start again without the manifests that are broken in both revisions, or with a corrected base manifest.
-        if readable := without_broken_manifests(result, context):
-            context = context.with_input(*readable)
-            continue
+        if len(context.sources) > 1:
+            from archlint.engine.gate.teams.broken_manifests import without_broken_manifests
+
+            if readable := without_broken_manifests(result, context):
+                context = context.with_input(*readable)
+                continue
         check_base = partial(_check_base, default_context, engine)
-        corrected = with_base_errors_corrected(result.before, result.after, context, check_base)
+        corrected = with_base_errors_corrected(result.base, result.head, context, check_base)
         if corrected is None:
             return context, _with_tried_fixes(result, default_context, engine), notes
         context, corrections = corrected
         notes += corrections
 
 
-def _check_base(context: GateContext[Revision], engine: GateEngine, manifests: Sequence[Source]) -> CheckedRevision:
+def _check_base(context: GateContext[Revision], engine: GateEngine, manifests: Sequence[Source]) -> RevisionSnapshot:
     base_request, _ = input_for_base(context.revision, context.sources, context.request)
     return engine.checker_for(context.sources, context.request)(manifests, base_request, admit_all)
 
@@ -137,7 +139,7 @@ def _with_configuration_changes(
     has_skipped_configuration = configurations and configurations.left_out
     if not context.revision.commit or not (changed_files or has_skipped_configuration):
         return result._replace(report=report)
-    from archlint.engine.gate.file_coverage.configuration_changes import configuration_change
+    from archlint.engine.gate.configuration.configuration_changes import configuration_change
 
     change = configuration_change(changed_files, report, default, context)
     return result._replace(

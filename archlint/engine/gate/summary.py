@@ -10,11 +10,11 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.results import Report, ReportedFinding, UncheckedFinding
 from archlint.engine.gate.cautions.listing import cautions_of
-from archlint.engine.gate.deciding.fixed_findings import Repairs
+from archlint.engine.gate.deciding.fixed_findings import FixedFindings
 from archlint.engine.gate.deciding.new_findings import SUPPRESSOR_NAME, NewFindings
-from archlint.engine.gate.deciding.waiver_dates import WaiverDates
-from archlint.engine.gate.matching.risks import is_worse_for_gate
+from archlint.engine.gate.matching.finding_keys import is_worse_for_gate
 from archlint.engine.gate.result import ChangeSummary
+from archlint.engine.gate.suppression.waiver_dates import WaiverDates
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import WARNING
 from archlint.records import replace
@@ -39,7 +39,9 @@ def summarise(head: HeadFindings, report: Report) -> ChangeSummary:
     waivers = WaiverDates(change)
     fixed = (finding for finding in _fixed_findings(head, revealed) if not waivers.is_about_prolonged(finding))
     return ChangeSummary(
-        worse=frozenset(change.matching.old.keys() & {finding.fingerprint for finding in report.unsuppressed}),
+        worse=frozenset(
+            change.matching.base_finding_of.keys() & {finding.fingerprint for finding in report.unsuppressed}
+        ),
         fixed=distinct_findings(fixed),
         revealed=revealed,
         documented=tuple(
@@ -49,7 +51,7 @@ def summarise(head: HeadFindings, report: Report) -> ChangeSummary:
         no_longer_judged=tuple(_unchecked_findings(change)),
         edits=LazyRows(change.edit_list.all),
         named_edits=tuple(change.edit_list.named()),
-        has_same_systems=change.before.has_systems_of(change.after),
+        has_same_systems=change.base.has_systems_of(change.head),
         cut_off=frozenset(_callers_of_lost_hosts(head)),
         prolonged_waivers=tuple(waivers.prolonged),
         expired_waivers=tuple(waivers.expired),
@@ -79,17 +81,17 @@ def _is_suppressed_and_worse(finding: ReportedFinding, new_findings: NewFindings
     # A waiver with `at` sets its own limit on how far the exposure may grow.
     if suppression.at is not None:
         return False
-    base_finding = new_findings.change.matching.old.get(finding.fingerprint)
+    base_finding = new_findings.change.matching.base_finding_of.get(finding.fingerprint)
     return base_finding is not None and is_worse_for_gate(finding, base_finding) and new_findings.is_new(finding)
 
 
 def _unchecked_findings(change: RevisionPair) -> Iterator[UncheckedFinding]:
     """Yield the base warnings and errors that are only gone because a value was removed or relaxed."""
-    fixed = change.analysis(Repairs)
-    hidden = fixed.gone_with_deleted_or_eased
+    fixed = change.analysis(FixedFindings)
+    hidden = fixed.gone_with_deleted_or_relaxed
     missing_a_value = {finding.fingerprint for finding in fixed.no_longer_checked}
     unchecked = missing_a_value.union(hidden)
-    gone = [finding for finding in change.matching.gone if finding.fingerprint in unchecked]
+    gone = [finding for finding in change.matching.unmatched_base if finding.fingerprint in unchecked]
     for finding in distinct_findings(finding for finding in gone if finding.severity >= WARNING):
         edits = change.edits_that_remove_finding(hidden[finding.fingerprint]) if finding.fingerprint in hidden else ()
         # A finding without harm is a mistake in the manifest, which deleting its line really fixes.
@@ -141,8 +143,8 @@ def _repaired_findings(change: RevisionPair) -> list[ReportedFinding]:
     """Return the base findings that are gone because of a repair, and not because of a rename or reordering."""
     # The findings in a renamed system's former export only move to its new one, so they aren't fixed.
     renamed = {name for names in change.context.request.others.renamed for name in names}
-    gone = (finding for finding in change.matching.gone if finding.system not in renamed)
-    fixed = change.analysis(Repairs)
+    gone = (finding for finding in change.matching.unmatched_base if finding.system not in renamed)
+    fixed = change.analysis(FixedFindings)
     return [finding for finding in gone if not change.differs_only_by_form(finding) and fixed.is_fixed(finding)]
 
 

@@ -1,7 +1,7 @@
 """The one definition of "worse": a risk is more severe than it was, or its exposure has grown beyond a tolerance.
 
 Two findings are the same risk if they have the same fingerprint: check, system, route and key. Inside a run, there are
-no fingerprints yet, so its stages pass a key. The gate also follows renames (gate/matching/risks.py).
+no fingerprints yet, so its stages pass a key. The gate also follows renames (gate/matching/finding_keys.py).
 Each caller that differs from the defaults says why, next to its argument.
 """
 

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from archlint.engine.gate.matching.parts import NAMESPACES
+from archlint.engine.gate.matching.elements import NAMESPACES
 from archlint.manifest.fast_path.compiled import MODELS
 from archlint.manifest.references import references
 from archlint.manifest.text.reader import read

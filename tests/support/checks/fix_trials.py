@@ -20,7 +20,7 @@ from archlint.engine.fixes.stage import with_tried_fixes
 from archlint.engine.fixes.trials import with_values
 from archlint.engine.gate.comparison import compare
 from archlint.engine.gate.context import GateContext
-from archlint.engine.gate.matching.risks import is_milder_for_one_instance, is_worse_for_gate
+from archlint.engine.gate.matching.finding_keys import is_milder_for_one_instance, is_worse_for_gate
 from archlint.engine.linting import check_linked, load_and_link
 from archlint.engine.registration import load_registry
 from archlint.engine.registry.registry import Registry

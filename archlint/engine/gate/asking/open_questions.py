@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.results import FileVerdict, Question, Report, ReportedFinding
 from archlint.engine.gate.asking.touched import production_edits
-from archlint.engine.gate.matching.parts import part_at
+from archlint.engine.gate.matching.elements import element_at
 from archlint.phrases import counted
 
 if TYPE_CHECKING:
@@ -32,13 +32,13 @@ def open_questions(head: HeadFindings, other_parents: Iterable[HeadFindings]) ->
 def certain_fixes(fixed: Sequence[ReportedFinding], verdicts: Sequence[FileVerdict]) -> tuple[ReportedFinding, ...]:
     """Return the fixed findings that no answer to one of the questions can bring back."""
     questions = [question for verdict in verdicts for question in verdict.questions]
-    return tuple(old for old in fixed if not any(_may_bring_back(question, old) for question in questions))
+    return tuple(base for base in fixed if not any(_may_bring_back(question, base) for question in questions))
 
 
 def _may_bring_back(question: Question, finding: ReportedFinding) -> bool:
     """Return whether the question is for the fixed finding's check, and about the same component or flow."""
-    question_part = part_at(question.system, route_steps(question.path))
-    return finding.code in question.codes and question_part == part_at(finding.system, route_steps(finding.path))
+    question_part = element_at(question.system, route_steps(question.path))
+    return finding.code in question.codes and question_part == element_at(finding.system, route_steps(finding.path))
 
 
 def _ask(head: HeadFindings) -> dict[tuple[str, str], tuple[str, Question]]:
@@ -48,7 +48,7 @@ def _ask(head: HeadFindings) -> dict[tuple[str, str], tuple[str, Question]]:
     for written in change.edits.pairs:
         # Unlike `written`, this pair's base already has the facts that the change only documents.
         pair = change.matching.pair(written.name)
-        if pair.old is None or pair.new is None:
+        if pair.base is None or pair.head is None:
             continue
         edits = production_edits(pair, change)
         if not edits:

@@ -8,13 +8,13 @@ from typing import TYPE_CHECKING
 from archlint.analysis.requests.units import starts_of, units_of
 from archlint.engine.findings.results import Edit
 from archlint.engine.gate.deciding.reasons import documented_risks_of
-from archlint.engine.gate.edits.effects import may_raise_questions, strain_of
-from archlint.engine.gate.edits.owners import owner_of
+from archlint.engine.gate.diff.effects import may_raise_questions, strain_of
+from archlint.engine.gate.diff.owners import owner_of
 from archlint.engine.questions.specific import flows_behind, is_risky_write
 from archlint.system.elements import Call, Component, Consume, Element, Flow, Path, Send, System
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.edits.fields import ChangedField
+    from archlint.engine.gate.diff.fields import ChangedField
     from archlint.engine.gate.matching.systems import SystemPair
     from archlint.engine.gate.revision_pair import RevisionPair
 
@@ -25,7 +25,7 @@ def production_edits(pair: SystemPair, change: RevisionPair) -> list[ChangedFiel
     if not any(map(may_raise_questions, edits)):
         return []
     documented = documented_risks_of(change)
-    blanks = {blank.route for blank in documented.blanks_of(pair)} if documented else set()
+    blanks = {blank.route for blank in documented.newly_declared_in(pair)} if documented else set()
     return [edit for edit in edits if edit.route not in blanks and not _is_newly_seen(edit, pair, change)]
 
 
@@ -34,10 +34,10 @@ def _is_newly_seen(edit: ChangedField, pair: SystemPair, change: RevisionPair) -
 
     That is so if its resource is imported, or if the base revision couldn't read its file or resolve the value.
     """
-    new = edit.new
-    if new is None or pair.revisions is None or pair.new_draft is None or not new.version.is_drafted(new.path):
+    new = edit.head
+    if new is None or pair.revisions is None or pair.head_draft is None or not new.snapshot.is_drafted(new.path):
         return False
-    address = pair.new_draft.addresses.get(str(new.path[1])) if new.path[1:] else None
+    address = pair.head_draft.addresses.get(str(new.path[1])) if new.path[1:] else None
     if address is not None and pair.revisions.is_imported(address):
         return True
     parts = change.coverage(pair.name)

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.places import route_of
 from archlint.engine.gate.asking.touched import touched_elements
-from archlint.engine.gate.edits.blanks import replaced_routes
-from archlint.engine.gate.edits.fields import ChangedField, rollback_of
-from archlint.engine.gate.loading.rewriting import rewritten
+from archlint.engine.gate.diff.declared_values import replaced_routes
+from archlint.engine.gate.diff.fields import ChangedField, rollback_of
+from archlint.engine.gate.snapshots.rewriting import rewritten
 from archlint.engine.linting import answer_trials
 from archlint.engine.questions.gaps import CandidateAnswer, GapFinder
 from archlint.knowledge.questions import ordinary_answers
@@ -33,17 +33,17 @@ class TypicalAnswers:
         self._pair = pair
         self._edits = edits
         self._change = change
-        self._system = change.after.analyses.systems[pair.name]
+        self._system = change.head.analyses.systems[pair.name]
         self._touched = touched_elements(edits, self._system)
         self._edits_by_path = {element.path: edit for element, edit in self._touched.items()}
-        added = (edit.route for edit in edits if edit.new and (edit.new.is_whole or edit.new.is_list))
+        added = (edit.route for edit in edits if edit.head and (edit.head.is_whole or edit.head.is_list))
         self._new_routes = {*added, *replaced_routes(edits)}
 
     def questions(self, report: Report) -> Iterator[tuple[Question, ChangedField]]:
         """Yield a question for each unset field whose typical value would block the change, with the nearest edit."""
         change = self._change
         document = self._system.document
-        trials = answer_trials(report, lambda _: document, change.after.analyses.knowledge, change.context.settings_of)
+        trials = answer_trials(report, lambda _: document, change.head.analyses.knowledge, change.context.settings_of)
         # These trials decide the verdict, so they have no budget. The table of answers bounds their number.
         for candidate, is_new in self._candidates():
             # For an existing element, an answer only counts if it gives no warning with the edits reverted.
@@ -53,11 +53,11 @@ class TypicalAnswers:
 
     def _candidates(self) -> Iterator[tuple[CandidateAnswer, bool]]:
         """Yield the answers to try, and whether they are about something new. Those come first."""
-        draft = self._pair.new_draft
+        draft = self._pair.head_draft
         finder = GapFinder(
             self._system,
             self._unevaluated(),
-            self._change.after.analyses,
+            self._change.head.analyses,
             self._change.context.settings_of(self._system.document.name).checks,
             unused=(),
             not_production=draft.not_production if draft else (),
@@ -79,7 +79,7 @@ class TypicalAnswers:
         by_route = {route_of(element): element for element in self._touched if element.system is self._system}
         return {
             (group.code, group.needs): [by_route[route] for route in group.components if route in by_route]
-            for group in self._change.after.report.not_evaluated
+            for group in self._change.head.report.not_evaluated
             if group.code in codes
         }
 
@@ -89,7 +89,7 @@ class TypicalAnswers:
         return any(route[:length] in self._new_routes for length in range(len(route)))
 
     def _reverted(self, document: Document) -> Document:
-        rollbacks = (rollback_of(edit, self._pair) for edit in self._edits if edit.new_location)
+        rollbacks = (rollback_of(edit, self._pair) for edit in self._edits if edit.head_location)
         return replace(document, data=rewritten(document.data or {}, rollbacks))
 
     def _edit_near(self, path: Path) -> ChangedField:

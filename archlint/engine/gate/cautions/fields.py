@@ -7,20 +7,20 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.precautions.state import comparable, current_value, edited_component, table_field, target_of
 from archlint.analysis.precautions.table import UNSET, find_precaution, risky_fields
-from archlint.engine.gate.edits.fields import SETTINGS, ChangedField, overlap
-from archlint.engine.gate.edits.owners import owner_of
-from archlint.engine.gate.loading.values import element_at
-from archlint.engine.gate.loading.versions import canonical_technology
+from archlint.engine.gate.diff.fields import SETTINGS, ChangedField, overlap
+from archlint.engine.gate.diff.owners import owner_of
+from archlint.engine.gate.snapshots.system_snapshot import canonical_technology
+from archlint.engine.gate.snapshots.values import element_at
 from archlint.manifest.field_paths import format_route
 from archlint.records import NamedTuple
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.loading.rewriting import FieldLocation
+    from archlint.engine.gate.snapshots.rewriting import FieldLocation
     from archlint.fix import Precaution
     from archlint.system.elements import Component, Element
 
 
-class _Owner(NamedTuple):
+class _CautionOwner(NamedTuple):
     """The element that holds a field, and the component or topic that the field configures."""
 
     element: Element
@@ -29,29 +29,29 @@ class _Owner(NamedTuple):
 
 def field_precautions(changes: Sequence[ChangedField]) -> Iterator[tuple[Precaution, ChangedField]]:
     """Yield each precaution for these changed values, with the value behind it."""
-    by_owner: dict[tuple[_Owner, _Owner], list[ChangedField]] = {}
+    by_owner: dict[tuple[_CautionOwner, _CautionOwner], list[ChangedField]] = {}
     for change in changes:
-        old = _owner_at(change.old_location)
-        new = _owner_at(change.new_location)
-        if old and new and canonical_technology(old.component) == canonical_technology(new.component):
-            by_owner.setdefault((old, new), []).append(change)
-    for (old, new), owner_changes in by_owner.items():
-        yield from _precautions_of_owner(old, new, owner_changes)
+        base = _owner_at(change.base_location)
+        head = _owner_at(change.head_location)
+        if base and head and canonical_technology(base.component) == canonical_technology(head.component):
+            by_owner.setdefault((base, head), []).append(change)
+    for (base, head), owner_changes in by_owner.items():
+        yield from _precautions_of_owner(base, head, owner_changes)
 
 
-def _owner_at(location: FieldLocation | None) -> _Owner | None:
+def _owner_at(location: FieldLocation | None) -> _CautionOwner | None:
     """Return the element that a location is in, with the component or topic that it configures, or None."""
-    if location is None or location.version.system is None:
+    if location is None or location.snapshot.system is None:
         return None
     path = owner_of(location.path).path
-    consumers = (consume for consume in location.version.system.consumes if consume.path == path)
-    element = element_at(location.version, path) or next(consumers, None)
+    consumers = (consume for consume in location.snapshot.system.consumes if consume.path == path)
+    element = element_at(location.snapshot, path) or next(consumers, None)
     component = edited_component(element) if element else None
-    return _Owner(element, component) if element and component else None
+    return _CautionOwner(element, component) if element and component else None
 
 
 def _precautions_of_owner(
-    old: _Owner, new: _Owner, changes: Sequence[ChangedField]
+    old: _CautionOwner, new: _CautionOwner, changes: Sequence[ChangedField]
 ) -> Iterator[tuple[Precaution, ChangedField]]:
     """Yield a precaution for each change of one element's risky fields, unless the field was unset before."""
     # A precaution depends on how the component runs before the change.
@@ -59,12 +59,12 @@ def _precautions_of_owner(
     for field in risky_fields(target):
         for change in _changes_behind(field, changes, new):
             before, after = _values(field, change, old, new)
-            route = format_route(change.location.path, change.location.version.merged)
+            route = format_route(change.location.path, change.location.snapshot.merged)
             if before != UNSET and (precaution := find_precaution(target, field, before, after, route)):
                 yield precaution, change
 
 
-def _changes_behind(field: str, changes: Sequence[ChangedField], owner: _Owner) -> list[ChangedField]:
+def _changes_behind(field: str, changes: Sequence[ChangedField], owner: _CautionOwner) -> list[ChangedField]:
     """Return the changes of the field itself, or else those of settings, which may set it under another name."""
     direct = []
     settings = []
@@ -75,13 +75,13 @@ def _changes_behind(field: str, changes: Sequence[ChangedField], owner: _Owner) 
         elif name.startswith(SETTINGS):
             settings.append(change)
     # A written line is a better place to report than a deleted one.
-    return sorted(direct or settings, key=lambda change: change.new is None)
+    return sorted(direct or settings, key=lambda change: change.head is None)
 
 
-def _values(field: str, change: ChangedField, old: _Owner, new: _Owner) -> tuple[str, str]:
+def _values(field: str, change: ChangedField, base: _CautionOwner, head: _CautionOwner) -> tuple[str, str]:
     """Return the field's comparable value before and after the change."""
     # A field's name doesn't say which list item is meant, so the values of an item come from the edit itself.
-    is_in_list = any(isinstance(step, int) for step in change.location.path[len(new.element.path) :])
-    if is_in_list and change.old and change.new:
-        return comparable(field, change.old.value), comparable(field, change.new.value)
-    return current_value(old.element, old.component, field), current_value(new.element, new.component, field)
+    is_in_list = any(isinstance(step, int) for step in change.location.path[len(head.element.path) :])
+    if is_in_list and change.base and change.head:
+        return comparable(field, change.base.value), comparable(field, change.head.value)
+    return current_value(base.element, base.component, field), current_value(head.element, head.component, field)

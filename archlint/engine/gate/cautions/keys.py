@@ -28,8 +28,8 @@ class ChangedKey(NamedTuple):
     """A key that needs a precaution. If it was removed, `new` is the place of its object or resource."""
 
     precaution: Precaution
-    old: Origin
-    new: Origin
+    base: Origin
+    head: Origin
     is_removed: bool
 
 
@@ -64,14 +64,14 @@ def _changed_keys(before: Object | Resource, after: Object | Resource, pair: Sys
         if new:
             yield ChangedKey(precaution, old.origin, new.origin, is_removed=False)
         else:
-            old_key_origin = enclosing_part(key_path, _body(before)).written_key(key_path.key)
-            yield ChangedKey(precaution, old_key_origin, after.origin, is_removed=True)
+            base_key_origin = enclosing_part(key_path, _body(before)).written_key(key_path.key)
+            yield ChangedKey(precaution, base_key_origin, after.origin, is_removed=True)
 
 
 def _old_component(address: Address, pair: SystemPair) -> Component | None:
-    addresses = pair.old_draft.addresses if pair.old_draft else {}
+    addresses = pair.base_draft.addresses if pair.base_draft else {}
     name = next((name for name, known in addresses.items() if known == address), None)
-    return pair.old.system.components.get(name) if name and pair.old and pair.old.system else None
+    return pair.base.system.components.get(name) if name and pair.base and pair.base.system else None
 
 
 def _body(deployed: Object | Resource) -> Part:

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 from archlint.analysis.precautions.table import may_have_row
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.results import Caution, Report, ReportedFinding
-from archlint.engine.gate.edits.fields import SETTINGS, ChangedField, overlap
-from archlint.engine.gate.edits.owners import owner_of
+from archlint.engine.gate.diff.fields import SETTINGS, ChangedField, overlap
+from archlint.engine.gate.diff.owners import owner_of
 from archlint.knowledge.keys import plain
 from archlint.plugin import Trait
 
@@ -23,7 +23,7 @@ def cautions_of(change: RevisionPair, report: Report) -> tuple[Caution, ...]:
     on_change = [finding for finding in report.findings if finding.code in change.codes_of_changes]
     cautions: list[Caution] = []
     for pair in change.edits.pairs:
-        if pair.old is not None and pair.new is not None:
+        if pair.base is not None and pair.head is not None:
             candidates = [*_cautions_on_fields(pair, change), *_cautions_on_keys(pair, change)]
             cautions += _unexplained(candidates, [finding for finding in on_change if finding.system == pair.name])
     return tuple(sorted(cautions, key=lambda caution: (caution.file, caution.line)))
@@ -51,9 +51,9 @@ def _cautions_on_fields(pair: SystemPair, change: RevisionPair) -> Iterator[Caut
 
 def _is_now_hidden(field: ChangedField, caution: Caution, change: RevisionPair) -> bool:
     """Return whether a setting is no longer imported although its line still sets it, as with a variable."""
-    if field.new is not None or SETTINGS not in field.route:
+    if field.head is not None or SETTINGS not in field.route:
         return False
-    lines = change.context.file(caution.file).new[caution.line - 1 : caution.line]
+    lines = change.context.file(caution.file).head[caution.line - 1 : caution.line]
     return any(plain(field.route[-1]) in plain(line.partition("#")[0]) for line in lines)
 
 
@@ -63,11 +63,13 @@ def _cautions_on_keys(pair: SystemPair, change: RevisionPair) -> Iterator[Cautio
     from archlint.engine.gate.cautions.keys import key_precautions
 
     for key in key_precautions(pair):
-        deleted_at = change.context.file(key.old.file.name).deleted.get(key.old.place.line) if key.is_removed else None
+        deleted_at = (
+            change.context.file(key.base.file.name).deleted.get(key.base.place.line) if key.is_removed else None
+        )
         if deleted_at:
-            yield Caution(key.precaution, key.old.file.name, deleted_at)
+            yield Caution(key.precaution, key.base.file.name, deleted_at)
         else:
-            yield Caution(key.precaution, key.new.file.name, key.new.place.line)
+            yield Caution(key.precaution, key.head.file.name, key.head.place.line)
 
 
 def _unexplained(cautions: list[Caution], findings: list[ReportedFinding]) -> list[Caution]:

@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.code_notes import CodeNote, CodeNoteKind
 from archlint.engine.findings.fingerprint import fingerprint
+from archlint.engine.gate.change_checks.runs import ChangeCheckRun, run_change_checks
 from archlint.engine.gate.code.trials import CodeTrials
 from archlint.engine.gate.code.values import citing_value
-from archlint.engine.gate.deciding.check_runs import ChangeCheckRun, run_change_checks
-from archlint.engine.gate.edits.owners import owner_of
-from archlint.engine.gate.loading.values import as_text
+from archlint.engine.gate.diff.owners import owner_of
+from archlint.engine.gate.snapshots.values import as_text
 from archlint.manifest.pasted.origin_lines import value_line
 from archlint.production.blind_spots import OriginsLine
 from archlint.production.cited_code import ChangedCode, Stake
@@ -20,13 +20,13 @@ from archlint.system.build import COMPONENT_SECTIONS
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
-    from archlint.engine.gate.code.edited import EditedValue
+    from archlint.engine.gate.code.edited import EditedCitedValue
     from archlint.engine.gate.code.manifests import CitingManifests
 
 
-def report_edits(edited: Sequence[EditedValue], manifests: CitingManifests) -> Iterator[ChangeCheckRun | CodeNote]:
+def report_edits(edited: Sequence[EditedCitedValue], manifests: CitingManifests) -> Iterator[ChangeCheckRun | CodeNote]:
     """Yield one run of the checks, or a note, for each place and kind of edit."""
-    groups: dict[Hashable, dict[str, EditedValue]] = {}
+    groups: dict[Hashable, dict[str, EditedCitedValue]] = {}
     for value in edited:
         # If the manifest was updated to match the code, the regular checks cover the new value.
         still_contradicts_code = value.implied and not value.confirmation
@@ -39,17 +39,17 @@ def report_edits(edited: Sequence[EditedValue], manifests: CitingManifests) -> I
         yield from _report(list(group.values()), manifests, trials)
 
 
-def _group_key(value: EditedValue) -> Hashable:
+def _group_key(value: EditedCitedValue) -> Hashable:
     """Return a key shared by the values that are reported together: same line, system and kind of edit."""
     followed = value.touched.followed
-    place = followed.file.path, followed.line, value.field.version.name
+    place = followed.file.path, followed.line, value.field.snapshot.name
     if _is_confirmed(value):
         return *place, "confirmed"
     return (*place, value.implied.edit, value.implied.numbers, value.implied.given) if value.implied else place
 
 
 def _report(
-    group: Sequence[EditedValue], manifests: CitingManifests, trials: CodeTrials
+    group: Sequence[EditedCitedValue], manifests: CitingManifests, trials: CodeTrials
 ) -> Iterator[ChangeCheckRun | CodeNote]:
     """Yield findings if the manifest values that the edited code implies would add a risk, and otherwise a note."""
     first = group[0]
@@ -64,7 +64,7 @@ def _report(
         yield replace(_note(group, manifests), is_untried=findings is None)
 
 
-def _note(group: Sequence[EditedValue], manifests: CitingManifests) -> CodeNote:
+def _note(group: Sequence[EditedCitedValue], manifests: CitingManifests) -> CodeNote:
     """Return the note on one edit of cited code. `group` are the manifest values that cite it."""
     first = group[0]
     followed = first.touched.followed
@@ -85,30 +85,30 @@ def _note(group: Sequence[EditedValue], manifests: CitingManifests) -> CodeNote:
     )
 
 
-def _is_confirmed(value: EditedValue) -> bool:
+def _is_confirmed(value: EditedCitedValue) -> bool:
     """Return whether the author's word settles it. Against a verified number, it only ends the block."""
     has_other_number = bool(value.touched.verdict and value.implied and value.implied.numbers)
     return value.confirmation is not None and not has_other_number
 
 
-def _happening(group: Sequence[EditedValue]) -> str:
+def _happening(group: Sequence[EditedCitedValue]) -> str:
     """Return what the edit does to the verified values, unless two numbers say that."""
     verdicts = (value.touched.verdict for value in group if not (value.implied and value.implied.numbers))
     return " and ".join(dict.fromkeys(verdict.happening for verdict in verdicts if verdict))
 
 
-def _value_lines(group: Sequence[EditedValue]) -> tuple[OriginsLine, ...]:
+def _value_lines(group: Sequence[EditedCitedValue]) -> tuple[OriginsLine, ...]:
     """Return the lines that give the manifest the code's new numbers."""
     lines = (
-        OriginsLine(value_line(rewrite.location.path, rewrite.data, version.merged), version.document.name)
-        for implied, version in ((value.implied, value.field.version) for value in group)
+        OriginsLine(value_line(rewrite.location.path, rewrite.data, snapshot.merged), snapshot.document.name)
+        for implied, snapshot in ((value.implied, value.field.snapshot) for value in group)
         if implied and implied.numbers
         for rewrite in implied.rewrites
     )
     return tuple(dict.fromkeys(lines))
 
 
-def _kind_of_note(value: EditedValue) -> CodeNoteKind:
+def _kind_of_note(value: EditedCitedValue) -> CodeNoteKind:
     followed = value.touched.followed
     if _is_confirmed(value):
         return "confirmed"
@@ -119,13 +119,15 @@ def _kind_of_note(value: EditedValue) -> CodeNoteKind:
     return "replaced" if value.implied and value.implied.numbers else "changed"
 
 
-def _run_on_edit(group: Sequence[EditedValue], worst: ReportedFinding, manifests: CitingManifests) -> ChangeCheckRun:
+def _run_on_edit(
+    group: Sequence[EditedCitedValue], worst: ReportedFinding, manifests: CitingManifests
+) -> ChangeCheckRun:
     """Run the checks on one edit of cited code. `worst` is the most severe finding that its trial adds."""
     first = group[0]
     implied = first.implied
     assert implied is not None
     followed = first.touched.followed
-    version = first.field.version
+    snapshot = first.field.snapshot
     values = [citing_value(value.field) for value in group]
     rewrites = [rewrite for value in group if value.implied for rewrite in value.implied.rewrites]
     settings = (f"{'.'.join(owner_of(rewrite.location.path).keys)}: {as_text(rewrite.data)}" for rewrite in rewrites)
@@ -144,9 +146,11 @@ def _run_on_edit(group: Sequence[EditedValue], worst: ReportedFinding, manifests
     )
     path = values[0].path
     component = str(first.field.path[1]) if first.field.path[0] in COMPONENT_SECTIONS else ""
-    run = run_change_checks(manifests.change, (subject,), version.name, version.document.name, path)
+    run = run_change_checks(manifests.change, (subject,), snapshot.name, snapshot.document.name, path)
     key = first.touched.value.citation.file
     return run.with_findings(
-        replace(finding, path=path, component=component, fingerprint=fingerprint(finding.code, version.name, path, key))
+        replace(
+            finding, path=path, component=component, fingerprint=fingerprint(finding.code, snapshot.name, path, key)
+        )
         for finding in run.findings
     )

@@ -20,14 +20,14 @@ if TYPE_CHECKING:
     from archlint.citations.spans import CodeSpan
     from archlint.citations.touched import EditedCitation
     from archlint.engine.gate.code.manifests import CitingManifest, CitingManifests
-    from archlint.engine.gate.loading.values import Field
+    from archlint.engine.gate.snapshots.values import FieldValue
     from archlint.manifest.citations import CitedValue
 
 _PLACEHOLDER = "FILE:LINE"
 
 
 @dataclass(frozen=True, slots=True)
-class EditedValue:
+class EditedCitedValue:
     """A `field` of the head revision whose cited code is edited. `origin_line` would confirm it.
 
     `confirmation` is the new citation with which the author has done so. `is_updated` means that the value changes
@@ -35,7 +35,7 @@ class EditedValue:
     """
 
     touched: EditedCitation
-    field: Field
+    field: FieldValue
     implied: ImpliedValues | None
     is_updated: bool
     confirmation: CitedValue | None
@@ -56,27 +56,27 @@ class NewPlace:
 
 def edited_values(
     all_touched: Sequence[EditedCitation], base: CitingManifest, manifests: CitingManifests
-) -> Iterator[EditedValue]:
+) -> Iterator[EditedCitedValue]:
     for touched in all_touched:
         yield from _values_citing(touched, _new_places(touched, all_touched), base, manifests)
 
 
 def _values_citing(
     touched: EditedCitation, places: Sequence[NewPlace], base: CitingManifest, manifests: CitingManifests
-) -> Iterator[EditedValue]:
+) -> Iterator[EditedCitedValue]:
     """Yield each field that cited the edited code and still exists, even if the change deletes its origin."""
-    for old in fields_citing(touched.value, base.version):
+    for old in fields_citing(touched.value, base.snapshot):
         new = field_in_head(old, manifests.change.edits.pairing)
         if new is None:
             continue
         now_cited = manifests.now_citing(new)
-        yield EditedValue(
+        yield EditedCitedValue(
             touched,
             new,
             implied_by(touched, old, new),
             is_updated=not has_same_value(old, new) or _restores_number(touched, new),
             confirmation=_confirmation(
-                touched, base.values_covering(old), now_cited, manifests.head.get(new.version.name)
+                touched, base.values_covering(old), now_cited, manifests.head.get(new.snapshot.name)
             ),
             origin_line=confirming_line(touched.value, places, new, base, now_cited),
         )
@@ -91,16 +91,16 @@ def _confirmation(
     """Return the first citation that the author adds to a field to confirm its edited code, or None."""
     if head is None:
         return None
-    old_citations = {value.citation.unnamed for value in was_cited}
-    drops_old_citation = all(value.citation.unnamed != touched.value.citation.unnamed for value in now_cited)
+    base_citations = {value.citation.unnamed for value in was_cited}
+    drops_base_citation = all(value.citation.unnamed != touched.value.citation.unnamed for value in now_cited)
     for value in now_cited:
-        is_added = value.citation.unnamed not in old_citations
-        if is_added and _confirms(value, head, touched, drops_old_citation=drops_old_citation):
+        is_added = value.citation.unnamed not in base_citations
+        if is_added and _confirms(value, head, touched, drops_base_citation=drops_base_citation):
             return value
     return None
 
 
-def _restores_number(touched: EditedCitation, field: Field) -> bool:
+def _restores_number(touched: EditedCitation, field: FieldValue) -> bool:
     """Return whether the edit restores the originally cited code, which contains the declared number."""
     span = touched.followed.new
     if span is None or touched.verdict or span.signature != touched.cited.signature:
@@ -108,10 +108,10 @@ def _restores_number(touched: EditedCitation, field: Field) -> bool:
     return any(shows(span, number) for number in declared_numbers(field.path, field.data))
 
 
-def _confirms(added: CitedValue, head: CitingManifest, touched: EditedCitation, *, drops_old_citation: bool) -> bool:
+def _confirms(added: CitedValue, head: CitingManifest, touched: EditedCitation, *, drops_base_citation: bool) -> bool:
     """Return whether a new citation points at the edited code, or replaces the old citation with another place.
 
-    `drops_old_citation` means that the field no longer has the old citation.
+    `drops_base_citation` means that the field no longer has the old citation.
     """
     located = head.locator.locate(added)
     if not isinstance(located, FollowedSpan) or not located.is_same or located.new is None:
@@ -131,10 +131,10 @@ def _confirms(added: CitedValue, head: CitingManifest, touched: EditedCitation, 
         return False
 
     is_same_code = located.new.signature == touched.followed.old.signature
-    repeats_old_citation = is_same_code and (
+    repeats_base_citation = is_same_code and (
         bool(touched.verdict) or added.citation.place == touched.value.citation.place
     )
-    return drops_old_citation and not repeats_old_citation
+    return drops_base_citation and not repeats_base_citation
 
 
 def _new_places(touched: EditedCitation, all_touched: Sequence[EditedCitation]) -> list[NewPlace]:
@@ -148,7 +148,11 @@ def _new_places(touched: EditedCitation, all_touched: Sequence[EditedCitation]) 
 
 
 def confirming_line(
-    value: CitedValue, places: Sequence[NewPlace], field: Field, base: CitingManifest, now_cited: Sequence[CitedValue]
+    value: CitedValue,
+    places: Sequence[NewPlace],
+    field: FieldValue,
+    base: CitingManifest,
+    now_cited: Sequence[CitedValue],
 ) -> OriginsLine:
     """Return the `origins` line that points the origin of `value` at its new `places`.
 
@@ -161,9 +165,9 @@ def confirming_line(
         route = origin.route
     else:
         origin = value
-        holder, route = place_of_origin(field.path, field.version.merged)
+        holder, route = place_of_origin(field.path, field.snapshot.merged)
     text = _text_with_new_places(origin, places, current, base)
-    return OriginsLine(origin_line(holder, route, text), field.version.document.name)
+    return OriginsLine(origin_line(holder, route, text), field.snapshot.document.name)
 
 
 def _text_with_new_places(

@@ -10,8 +10,8 @@ from archlint.citations.change import code_change_of
 from archlint.citations.following import FollowedSpan
 from archlint.citations.locating import Locator
 from archlint.citations.source_files import CodeFile, Unreadable
+from archlint.engine.gate.change_checks.runs import unquoted_origin
 from archlint.engine.gate.code.values import fields_citing
-from archlint.engine.gate.deciding.check_runs import unquoted_origin
 from archlint.files.discovery import may_cite_code, shown_path
 from archlint.records import NamedTuple
 
@@ -19,9 +19,9 @@ if TYPE_CHECKING:
     from archlint.citations.spans import CodeSpan
     from archlint.engine.findings.results import Report
     from archlint.engine.gate.deciding.new_findings import NewFindings
-    from archlint.engine.gate.loading.sides import CheckedRevision
-    from archlint.engine.gate.loading.values import Field
-    from archlint.engine.gate.loading.versions import Version
+    from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
+    from archlint.engine.gate.snapshots.system_snapshot import SystemSnapshot
+    from archlint.engine.gate.snapshots.values import FieldValue
     from archlint.manifest.citations import CitedValue
     from archlint.production.parts import Origin
 
@@ -29,15 +29,15 @@ if TYPE_CHECKING:
 class CitingManifest(NamedTuple):
     """A valid manifest in one revision, and its citations."""
 
-    version: Version
+    snapshot: SystemSnapshot
     locator: Locator
 
-    def values_covering(self, field: Field) -> list[CitedValue]:
+    def values_covering(self, field: FieldValue) -> list[CitedValue]:
         """Return the citations of the field, of a value inside it, or of the mapping around it."""
         return [
             value
             for value in self.locator.values
-            for other in fields_citing(value, self.version)
+            for other in fields_citing(value, self.snapshot)
             if other.path[: len(field.path)] == field.path[: len(other.path)]
         ]
 
@@ -54,19 +54,23 @@ class CitingManifests:
         self.new_findings = new_findings
         self.report = report
         self.code = code_change_of(change.context.revision)
-        outside = change.before.outside_of(change.after)
-        base_versions = (version for version in _citing_versions(change.before) if version.document.name not in outside)
-        self.base = [CitingManifest(version, self.code.base_citations(version.manifest)) for version in base_versions]
-        head_versions = _citing_versions(change.after)
+        outside = change.base.outside_of(change.head)
+        base_snapshots = (
+            snapshot for snapshot in _citing_versions(change.base) if snapshot.document.name not in outside
+        )
+        self.base = [
+            CitingManifest(snapshot, self.code.base_citations(snapshot.manifest)) for snapshot in base_snapshots
+        ]
+        head_snapshots = _citing_versions(change.head)
         self.head = {
-            version.name: CitingManifest(version, self.code.head_citations(version.manifest))
-            for version in head_versions
+            snapshot.name: CitingManifest(snapshot, self.code.head_citations(snapshot.manifest))
+            for snapshot in head_snapshots
         }
 
     @property
     def own_names(self) -> list[str]:
         """Return the file names of all the run's own manifests, including those that cite nothing."""
-        return [source.name for source in self.change.after.written if not source.is_other]
+        return [source.name for source in self.change.head.written if not source.is_other]
 
     @cached_property
     def _old_places(self) -> set[tuple[str, str]]:
@@ -76,22 +80,22 @@ class CitingManifests:
         """Return whether the change cites this place for this field. Adding a fingerprint doesn't count."""
         return _field_and_place(value) not in self._old_places
 
-    def new_citations(self) -> Iterator[tuple[CodeSpan, list[Field]]]:
+    def new_citations(self) -> Iterator[tuple[CodeSpan, list[FieldValue]]]:
         """Yield the code of each citation that the change adds, with the fields that cite it."""
         for head in self.head.values():
             for value in filter(self.is_new, head.locator.values):
                 located = head.locator.locate(value)
                 if isinstance(located, FollowedSpan) and located.new is not None:
-                    yield located.new, fields_citing(value, head.version)
+                    yield located.new, fields_citing(value, head.snapshot)
 
-    def now_citing(self, field: Field) -> list[CitedValue]:
+    def now_citing(self, field: FieldValue) -> list[CitedValue]:
         """Return the citations that cover a field of the head revision."""
-        head = self.head.get(field.version.name)
+        head = self.head.get(field.snapshot.name)
         return head.values_covering(field) if head else []
 
-    def is_checked(self, subject: type, version: Version) -> bool:
+    def is_checked(self, subject: type, snapshot: SystemSnapshot) -> bool:
         """Return whether a check of this subject is selected for a manifest."""
-        checks = self.change.context.settings_of(version.document.name).checks
+        checks = self.change.context.settings_of(snapshot.document.name).checks
         return any(check.subject == subject.__name__ for check in checks)
 
     def shown(self, path: str) -> str:
@@ -112,6 +116,6 @@ def _field_and_place(value: CitedValue) -> tuple[str, str]:
     return value.route.rpartition("]")[2], value.citation.place
 
 
-def _citing_versions(side: CheckedRevision) -> Iterator[Version]:
-    versions = map(side.version_of, filter(may_cite_code, side.written))
-    return (version for version in versions if version.system is not None)
+def _citing_versions(side: RevisionSnapshot) -> Iterator[SystemSnapshot]:
+    snapshots = map(side.system_snapshot_of, filter(may_cite_code, side.written))
+    return (version for version in snapshots if version.system is not None)

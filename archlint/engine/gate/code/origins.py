@@ -22,7 +22,7 @@ from archlint.records import replace
 if TYPE_CHECKING:
     from archlint.citations.touched import UnlocatedCitation
     from archlint.engine.gate.code.manifests import CitingManifest, CitingManifests
-    from archlint.engine.gate.loading.values import Field
+    from archlint.engine.gate.snapshots.values import FieldValue
     from archlint.manifest.citations import CitedValue, CodeCitation
 
 _MISSING_NAMED = 5
@@ -40,7 +40,7 @@ def wrong_new_origins(
 ) -> Iterator[CodeNote]:
     """Yield a note for each new citation that points at no code, or at code without the declared number."""
     for value in filter(manifests.is_new, head.locator.values):
-        fields = fields_citing(value, head.version)
+        fields = fields_citing(value, head.snapshot)
         if fields and value not in confirming and (kind := _mistake_in(value, head)):
             if _may_be_verified(value, head, manifests):
                 continue
@@ -84,13 +84,13 @@ def missing_code(manifests: CitingManifests, reported: Container[str]) -> Iterat
     missing = [
         (value, head)
         for head in manifests.head.values()
-        if manifests.is_checked(ChangedCode, head.version)
+        if manifests.is_checked(ChangedCode, head.snapshot)
         for value in manifests.code.missing(head.locator)
-        if value.citation.place not in reported and not manifests.is_new(value) and fields_citing(value, head.version)
+        if value.citation.place not in reported and not manifests.is_new(value) and fields_citing(value, head.snapshot)
     ]
     if not missing:
         return
-    values = tuple(citing_value(field) for value, head in missing for field in fields_citing(value, head.version))
+    values = tuple(citing_value(field) for value, head in missing for field in fields_citing(value, head.snapshot))
     places = list(dict.fromkeys(value.citation.place for value, _ in missing))
     names = {posixpath.basename(head.locator.file_of(value).path) for value, head in missing}
     is_unrelated = names.isdisjoint(map(posixpath.basename, manifests.code.changed))
@@ -105,13 +105,13 @@ def dropped_origins(
 ) -> Iterator[CodeNote]:
     """Yield a note for each value that stays, and no longer has an origin."""
     pairing = manifests.change.edits.pairing
-    values = base.locator.values if base.version.name in pairing.old else ()
+    values = base.locator.values if base.snapshot.name in pairing.base_systems else ()
     for value in values:
         if value in reported:
             continue
-        for old in fields_citing(value, base.version):
+        for old in fields_citing(value, base.snapshot):
             new = field_in_head(old, pairing)
-            if new is None or not has_same_value(old, new) or new.version.is_drafted(new.path):
+            if new is None or not has_same_value(old, new) or new.snapshot.is_drafted(new.path):
                 continue
             has_origin = new.origin is not None or any(leaf.origin for _, leaf in new.leaves())
             if not has_origin and not manifests.now_citing(new):
@@ -119,14 +119,14 @@ def dropped_origins(
                 yield CodeNote("dropped", file, value.citation.first, (citing_value(new),))
 
 
-def report_unfollowed(
+def report_unchecked_citations(
     citations: Sequence[UnlocatedCitation], base: CitingManifest, manifests: CitingManifests
 ) -> Iterator[CodeNote | FileVerdict]:
     """Yield notes and "not checked" verdicts for the citations that can't be located in a changed file."""
     lines_by_file: dict[tuple[str, LostReason], list[OriginsLine]] = {}
     for lost in citations:
         file = manifests.shown(lost.file.path)
-        for old in fields_citing(lost.value, base.version):
+        for old in fields_citing(lost.value, base.snapshot):
             new = field_in_head(old, manifests.change.edits.pairing)
             if new is None:
                 continue
@@ -145,13 +145,13 @@ def report_unfollowed(
 
 
 def _usable_new_citation(
-    old: Field, new: Field, base: CitingManifest, manifests: CitingManifests
+    old: FieldValue, new: FieldValue, base: CitingManifest, manifests: CitingManifests
 ) -> CodeCitation | None:
     """Return a citation that the change gives the field, and that points at code."""
-    old_citations = {value.citation.unnamed for value in base.values_covering(old)}
+    base_citations = {value.citation.unnamed for value in base.values_covering(old)}
     for value in manifests.now_citing(new):
-        locator = manifests.head[new.version.name].locator
-        if value.citation.unnamed not in old_citations and locator.is_exact(value):
+        locator = manifests.head[new.snapshot.name].locator
+        if value.citation.unnamed not in base_citations and locator.is_exact(value):
             return value.citation
     return None
 

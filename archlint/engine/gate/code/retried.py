@@ -6,22 +6,22 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.citations.citing import path_from_manifest
-from archlint.engine.gate.deciding.check_runs import ChangeCheckRun, run_change_checks
+from archlint.engine.gate.change_checks.runs import ChangeCheckRun, run_change_checks
 from archlint.plugin import WARNING
 from archlint.production.cited_code import UncitedPayment
 
 if TYPE_CHECKING:
     from archlint.citations.new_retries import LocatedWrite
-    from archlint.engine.gate.code.edited import EditedValue
+    from archlint.engine.gate.code.edited import EditedCitedValue
     from archlint.engine.gate.code.manifests import CitingManifest, CitingManifests
-    from archlint.engine.gate.loading.values import Field
+    from archlint.engine.gate.snapshots.values import FieldValue
     from archlint.production.parts import Origin
 
 _SAFEGUARDS = frozenset({"idempotency", "dedupe", "guard"})
 
 
 def report_retried_writes(
-    head: CitingManifest, manifests: CitingManifests, settled: Sequence[EditedValue]
+    head: CitingManifest, manifests: CitingManifests, settled: Sequence[EditedCitedValue]
 ) -> Iterator[ChangeCheckRun]:
     """Yield a run for each new retried write. `settled` edits of cited code are blocked, confirmed or declared."""
     exclude = manifests.change.context.request.exclude
@@ -40,7 +40,7 @@ def report_retried_writes(
         keys.append(name)
         key = f"{name}/{keys.count(name)}" if keys.count(name) > 1 else name
         subject = _subject(located, f"{cited_path}:{line + 1}", manifests)
-        yield run_change_checks(manifests.change, (subject,), head.version.name, head.version.document.name, key)
+        yield run_change_checks(manifests.change, (subject,), head.snapshot.name, head.snapshot.document.name, key)
 
 
 def _subject(located: LocatedWrite, citation: str, manifests: CitingManifests) -> UncitedPayment:
@@ -60,11 +60,11 @@ def _subject(located: LocatedWrite, citation: str, manifests: CitingManifests) -
     )
 
 
-def _is_safeguard(field: Field) -> bool:
+def _is_safeguard(field: FieldValue) -> bool:
     return not _SAFEGUARDS.isdisjoint((*field.path, *field.inner))
 
 
-def _is_about(value: EditedValue, located: LocatedWrite) -> bool:
+def _is_about(value: EditedCitedValue, located: LocatedWrite) -> bool:
     """Return whether the edited code was a safeguard of this write."""
     statement = located.statement
     followed = value.touched.followed

@@ -8,13 +8,18 @@ from typing import TYPE_CHECKING
 from archlint.citations.touched import EditedCitation, UnlocatedCitation
 from archlint.engine.findings.code_notes import CodeNote, merged_notes
 from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding
+from archlint.engine.gate.change_checks.runs import ChangeCheckRun
 from archlint.engine.gate.code.cited import report_edits
-from archlint.engine.gate.code.edited import EditedValue, edited_values
+from archlint.engine.gate.code.edited import EditedCitedValue, edited_values
 from archlint.engine.gate.code.manifests import CitingManifests
-from archlint.engine.gate.code.origins import dropped_origins, missing_code, report_unfollowed, wrong_new_origins
+from archlint.engine.gate.code.origins import (
+    dropped_origins,
+    missing_code,
+    report_unchecked_citations,
+    wrong_new_origins,
+)
 from archlint.engine.gate.code.retried import report_retried_writes
 from archlint.engine.gate.code.uncited import report_new_work
-from archlint.engine.gate.deciding.check_runs import ChangeCheckRun
 from archlint.production.cited_code import ChangedCode, UncitedPayment
 from archlint.records import dataclass
 
@@ -58,12 +63,12 @@ def _findings_in(results: Sequence[_Result]) -> list[ReportedFinding]:
 def _results(manifests: CitingManifests) -> Iterator[_Result]:
     # 1. Follow the citations of the base revision, so that deleting an origin hides nothing.
     affected = {base: list(manifests.code.touched(base.locator)) for base in manifests.base}
-    edited: list[EditedValue] = []
+    edited: list[EditedCitedValue] = []
     for base, touched in affected.items():
         items = [item for item in touched if not item.still_holds]
-        if manifests.is_checked(ChangedCode, base.version):
+        if manifests.is_checked(ChangedCode, base.snapshot):
             edited += edited_values([item for item in items if isinstance(item, EditedCitation)], base, manifests)
-            yield from report_unfollowed(
+            yield from report_unchecked_citations(
                 [item for item in items if isinstance(item, UnlocatedCitation)], base, manifests
             )
             yield from dropped_origins(base, manifests, {item.value for item in items})
@@ -74,9 +79,9 @@ def _results(manifests: CitingManifests) -> Iterator[_Result]:
     settled = _settled_edits(edited, on_edits, manifests)
     confirming = {value.confirmation for value in edited if value.confirmation}
     for head in manifests.head.values():
-        if manifests.is_checked(ChangedCode, head.version):
+        if manifests.is_checked(ChangedCode, head.snapshot):
             yield from wrong_new_origins(head, manifests, confirming)
-        if manifests.is_checked(UncitedPayment, head.version):
+        if manifests.is_checked(UncitedPayment, head.snapshot):
             retried = list(report_retried_writes(head, manifests, settled))
             yield from retried
             yield from report_new_work(
@@ -87,12 +92,12 @@ def _results(manifests: CitingManifests) -> Iterator[_Result]:
 
 
 def _settled_edits(
-    edited: Sequence[EditedValue], results: Sequence[_Result], manifests: CitingManifests
-) -> list[EditedValue]:
+    edited: Sequence[EditedCitedValue], results: Sequence[_Result], manifests: CitingManifests
+) -> list[EditedCitedValue]:
     """Return the edits that have a finding, or whose value the author has confirmed or updated."""
     blocked = {(finding.file, finding.place.line) for finding in _findings_in(results)}
 
-    def is_blocked(value: EditedValue) -> bool:
+    def is_blocked(value: EditedCitedValue) -> bool:
         followed = value.touched.followed
         return (manifests.shown(followed.file.path), followed.line) in blocked
 

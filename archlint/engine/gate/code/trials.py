@@ -6,14 +6,14 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.gate.deciding.manifest_findings import ManifestFindings
+from archlint.engine.gate.change_checks.manifest_findings import ManifestFindings
 from archlint.engine.gate.deciding.new_findings import NewFindings
 from archlint.engine.running.trial_budget import FOR_CITED_CODE, TrialBudget
 from archlint.plugin import WARNING
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report, ReportedFinding
-    from archlint.engine.gate.loading.rewriting import Rewrite
+    from archlint.engine.gate.snapshots.rewriting import Rewrite
 
 
 class CodeTrials:
@@ -32,7 +32,7 @@ class CodeTrials:
         report = self._report
         if not self._budget.spend(report.summary.components):
             return None
-        trial = change.after_with([*given, *rewrites])
+        trial = change.head_with([*given, *rewrites])
         if (
             trial is None
             or trial.report.faults
@@ -48,7 +48,7 @@ class CodeTrials:
             return findings
         # Some safeguards, such as an outbox, block only when an edit weakens them.
         known = {finding.fingerprint for finding in report.findings}
-        runs = ManifestFindings(NewFindings(change.with_other_after(trial))).on_edited_fields()
+        runs = ManifestFindings(NewFindings(change.with_other_head(trial))).on_edited_fields()
         weakenings = (finding for run in runs for finding in run.findings)
         return [finding for finding in weakenings if finding.severity >= WARNING and finding.fingerprint not in known]
 

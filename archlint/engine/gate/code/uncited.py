@@ -50,5 +50,5 @@ def _is_already_reported(work: WorkInCode, reported: EditedCitation | UnlocatedC
 
 def _is_imported_schedule(work: WorkInCode, manifests: CitingManifests) -> bool:
     """Return whether the work is in a deployment file that a live manifest reads, like a CronJob."""
-    drafts = manifests.change.after.drafts.values()
+    drafts = manifests.change.head.drafts.values()
     return not work.file.language.is_source and any(manifests.shown(work.file.path) in draft.files for draft in drafts)

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
-    from archlint.engine.gate.edits.lines import ChangedFile
+    from archlint.engine.gate.diff.lines import ChangedFile
     from archlint.engine.gate.matching.systems import SystemPair
     from archlint.files.inventory import Entry
     from archlint.production.changes import Revisions
@@ -53,10 +53,10 @@ def _takes_place_of(unread: Entry, source: ChangedFile, copy: str, name: str) ->
     """
     if _is_declared_subchart(unread, source, copy):
         return True
-    deleted_paths = (path for line in source.deleted for path in _PATH.findall(source.old[line - 1]))
+    deleted_paths = (path for line in source.deleted for path in _PATH.findall(source.base[line - 1]))
     if any(name in re.split(r"[./]", path) for path in deleted_paths):
         return True
-    rewritten_lines = (source.new[line - 1] for line, old_lines in source.replaced.items() if old_lines)
+    rewritten_lines = (source.head[line - 1] for line, base_lines in source.replaced.items() if base_lines)
     for path in (path for line in rewritten_lines for path in _PATH.findall(line)):
         # Kustomize and Terraform start at the file, Argo CD and Flux at the root.
         targets = (posixpath.join(posixpath.dirname(unread.path), path), path)
@@ -72,4 +72,4 @@ def _is_declared_subchart(unread: Entry, source: ChangedFile, copy: str) -> bool
     if not copy.startswith(folder):
         return False
     name = _ARCHIVE_ENDING.sub("", copy.removeprefix(folder).partition("/")[0])
-    return any(name in _PATH.findall(line) for line in source.old)
+    return any(name in _PATH.findall(line) for line in source.base)

@@ -6,9 +6,14 @@ from collections.abc import Iterator
 from functools import cache, cached_property
 from typing import TYPE_CHECKING
 
-from archlint.engine.gate.edits.blanks import as_base_rewrites, filled_blanks, newly_declared_links, newly_set_fields
-from archlint.engine.gate.edits.fields import ChangedField
-from archlint.engine.gate.matching.findings import Matching
+from archlint.engine.gate.diff.declared_values import (
+    as_base_rewrites,
+    newly_declared_links,
+    newly_declared_values,
+    newly_set_fields,
+)
+from archlint.engine.gate.diff.fields import ChangedField
+from archlint.engine.gate.matching.findings import FindingMatches
 from archlint.phrases import listed
 from archlint.production.blind_spots import how_to_paste
 from archlint.records import replace
@@ -36,7 +41,7 @@ class DocumentedRisks:
         """Return whether the base has the finding too, once it gets the values that the change only documents."""
         return self._existed_with(self._documenting_values, finding)
 
-    def blanks_of(self, pair: SystemPair) -> list[ChangedField]:
+    def newly_declared_in(self, pair: SystemPair) -> list[ChangedField]:
         """Return a system's newly set values whose code and deployment settings are unchanged.
 
         They only document the system, even if this run blocks their findings.
@@ -61,13 +66,13 @@ class DocumentedRisks:
         """Add advice to declare new retries as `measured`, if that would make the finding count as already existing."""
         lines = {(edit.file, edit.line) for edit in finding.edits}
         attempts = self._new_retry_attempts
-        causes = [value for value in attempts if value.either.version.line_of(value.either.path) in lines]
+        causes = [value for value in attempts if value.either.snapshot.line_of(value.either.path) in lines]
         if not causes:
             return finding
         would_be_documented = self._existed_with((*self._documenting_values, *attempts), finding)
         if not would_be_documented:
             return finding
-        from archlint.engine.gate.edits.origin_lines import measured_origin_lines
+        from archlint.engine.gate.diff.origin_lines import measured_origin_lines
 
         origins = measured_origin_lines(causes, self._request.today)
         advice = f"If production already retries this way, {how_to_paste(origins)}"
@@ -77,7 +82,7 @@ class DocumentedRisks:
     def _documenting_values(self) -> tuple[ChangedField, ...]:
         """Return the newly set values and newly declared links that may pass as documentation, for all systems."""
         pairs = filter(self._may_document, self._changes)
-        return tuple(blank for pair in pairs for blank in (*self.blanks_of(pair), *newly_declared_links(pair)))
+        return tuple(blank for pair in pairs for blank in (*self.newly_declared_in(pair), *newly_declared_links(pair)))
 
     @cached_property
     def _co_edited_files(self) -> dict[SystemPair, dict[ChangedField, str]]:
@@ -86,10 +91,10 @@ class DocumentedRisks:
 
     def _find_co_edited_files(self, pair: SystemPair) -> dict[ChangedField, str]:
         """Map each newly set value to the file in which its code or setting changes too, or to ""."""
-        blanks = list(filled_blanks(self._changes[pair], pair.pairing))
+        blanks = list(newly_declared_values(self._changes[pair], pair.pairing))
         if not blanks or len(self._revision.changed) < 2:  # the manifest is one of them
             return dict.fromkeys(blanks, "")
-        from archlint.engine.gate.edits.accompanying import AccompanyingEdits
+        from archlint.engine.gate.diff.accompanying import AccompanyingEdits
 
         edits = AccompanyingEdits(pair, self._revision)
         return {blank: edits.file_changed_with(blank.either) for blank in blanks}
@@ -99,7 +104,7 @@ class DocumentedRisks:
 
         They may in a live manifest, or if the author could suppress the finding anyway.
         """
-        return pair.new_draft is not None or self._request.allow_new_ignores
+        return pair.head_draft is not None or self._request.allow_new_ignores
 
     @cached_property
     def _new_retry_attempts(self) -> tuple[ChangedField, ...]:
@@ -115,15 +120,15 @@ class DocumentedRisks:
         matching = self._matching_with(values) if finding.harm else None
         return matching is not None and matching.existed_before(finding)
 
-    def _match_with(self, values: tuple[ChangedField, ...]) -> Matching | None:
+    def _match_with(self, values: tuple[ChangedField, ...]) -> FindingMatches | None:
         """Check the base with these values written into it, and match its findings with the head's."""
-        before = self._change.before_with(list(as_base_rewrites(values)))
-        return self._change.match(before, self._change.after) if before else None
+        base = self._change.base_with(list(as_base_rewrites(values)))
+        return self._change.match(base, self._change.head) if base else None
 
 
 def _attempts_in(field: ChangedField) -> Iterator[ChangedField]:
     """Yield the numeric `retries.attempts` values in a field that the manifest sets, and no deployment file."""
     for value in field.leaves():
-        is_declared = value.new is not None and not value.new.version.is_drafted(value.new.path)
+        is_declared = value.head is not None and not value.head.snapshot.is_drafted(value.head.path)
         if is_declared and value.route[-2:] == _ATTEMPTS and value.either.is_number:
             yield value

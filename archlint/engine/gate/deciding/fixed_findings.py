@@ -11,9 +11,9 @@ from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import THERE
 from archlint.engine.gate.deciding.hidden_values import newly_hidden_fields
 from archlint.engine.gate.deciding.retired_work import Retirement
-from archlint.engine.gate.edits.fields import ChangedField, overlap
-from archlint.engine.gate.matching.findings import Matching
-from archlint.engine.gate.matching.risks import risk_of
+from archlint.engine.gate.diff.fields import ChangedField, overlap
+from archlint.engine.gate.matching.finding_keys import key_of
+from archlint.engine.gate.matching.findings import FindingMatches
 from archlint.engine.running.runner import EVALUATION
 from archlint.engine.suppression.undecided import UnevaluatedPlaces
 from archlint.manifest.field_paths import split_route
@@ -21,11 +21,11 @@ from archlint.plugin import Trait
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report, ReportedFinding
-    from archlint.engine.gate.edits.causes import Edits
+    from archlint.engine.gate.attribution.causes import CauseFinder
     from archlint.engine.gate.revision_pair import RevisionPair
 
 
-class Repairs:
+class FixedFindings:
     """Tells the findings that are fixed from those that are only gone."""
 
     def __init__(self, change: RevisionPair) -> None:
@@ -37,127 +37,131 @@ class Repairs:
     @cached_property
     def _weakened(self) -> set[tuple[str, str]]:
         """Return the system and name of each component or topic whose safeguards the change weakens."""
-        weakened = _weakened_components(self._change.after.report.findings)
+        weakened = _weakened_components(self._change.head.report.findings)
         if declared := [edit for edit in self._change.edits.declared if edit.has_effect("weakened")]:
-            from archlint.engine.gate.edits.advised import is_advised
+            from archlint.engine.gate.diff.advised import is_advised
 
             weakened |= {(edit.pair.name, edit.component) for edit in declared if not is_advised(edit, self._matching)}
         return weakened
 
-    def is_fixed(self, old: ReportedFinding) -> bool:
+    def is_fixed(self, base: ReportedFinding) -> bool:
         """Return whether an old finding is cleared, and not only because its work was deleted or switched off."""
-        if not self.is_cleared(old) or self._matching.has_joined_other_outage(old):
+        if not self.is_cleared(base) or self._matching.has_joined_other_outage(base):
             return False
-        if old.code in MANIFEST_ERRORS:
+        if base.code in MANIFEST_ERRORS:
             # The base files with the head manifest may have errors that no commit had.
-            return any(old.fingerprint == real.fingerprint for real in self._change.before.report.findings)
-        return not (self._is_gone_with_retired_work(old) or self._rests_on_base_guess(old))
+            return any(base.fingerprint == real.fingerprint for real in self._change.base.report.findings)
+        return not (self._is_gone_with_retired_work(base) or self._rests_on_base_guess(base))
 
-    def _rests_on_base_guess(self, old: ReportedFinding) -> bool:
+    def _rests_on_base_guess(self, base: ReportedFinding) -> bool:
         """Return whether the base finding disappears when the base uses the entry points guessed for the head."""
-        side = self._change.copies.before_with_new_entries
-        return side is not None and all(old.fingerprint != other.fingerprint for other in side.report.findings)
+        snapshot = self._change.copies.base_with_head_entries
+        return snapshot is not None and all(base.fingerprint != other.fingerprint for other in snapshot.report.findings)
 
-    def is_cleared(self, old: ReportedFinding) -> bool:
+    def is_cleared(self, base: ReportedFinding) -> bool:
         """Return whether an old finding is gone, its check ran again, and no weaker safeguard may be the reason."""
         # A finding on the manifest's completeness disappears when any further value is set, even a bad one.
-        if not self._matching.is_gone(old) or old.code in self._change.before.report.codes_visiting(EVALUATION):
+        if not self._matching.is_gone(base) or base.code in self._change.base.report.codes_visiting(EVALUATION):
             return False
-        if old.code in MANIFEST_ERRORS:  # these have no check, so it's enough that the file was read again
-            return old.file in self._change.after.report.sources
-        pair = self._matching.pair_of(old)
-        if not self._was_checked_again(old, pair.name):
+        if base.code in MANIFEST_ERRORS:  # these have no check, so it's enough that the file was read again
+            return base.file in self._change.head.report.sources
+        pair = self._matching.pair_of(base)
+        if not self._was_checked_again(base, pair.name):
             return False
-        return not self._may_follow_from_weakening(old)
+        return not self._may_follow_from_weakening(base)
 
-    def _was_checked_again(self, old: ReportedFinding, system: str) -> bool:
+    def _was_checked_again(self, base: ReportedFinding, system: str) -> bool:
         """Return whether the finding's check could evaluate as much in the head as in the base."""
-        report = self._change.after.report
-        if system not in report.scope.systems or old.fingerprint in self._gone_with_removed_demands:
+        report = self._change.head.report
+        if system not in report.scope.systems or base.fingerprint in self._gone_with_removed_demands:
             return False
-        if any(fault.name == old.code for fault in report.faults):
+        if any(fault.name == base.code for fault in report.faults):
             return False
-        if old.fingerprint in self.gone_with_deleted_or_eased:
+        if base.fingerprint in self.gone_with_deleted_or_relaxed:
             return False
-        if any((other.system, other.component) == (old.system, old.component) for other in self.no_longer_checked):
+        if any((other.system, other.component) == (base.system, base.component) for other in self.no_longer_checked):
             return False
         # A sum over all components, such as the cost, falls when one component's value is removed.
-        if old.path.startswith("system.") and any(name == system for _, name, _ in report.scope.undecided([old.code])):
+        if base.path.startswith("system.") and any(
+            name == system for _, name, _ in report.scope.undecided([base.code])
+        ):
             return False
-        has_new_errors = len(report.source_errors) > len(self._change.before.report.source_errors)
+        has_new_errors = len(report.source_errors) > len(self._change.base.report.source_errors)
         return not (has_new_errors or self._change.coverage(system).sees_less)
 
-    def _may_follow_from_weakening(self, old: ReportedFinding) -> bool:
+    def _may_follow_from_weakening(self, base: ReportedFinding) -> bool:
         """Return whether an old finding may be gone only because the change weakens a safeguard."""
-        pair = self._matching.pair_of(old)
+        pair = self._matching.pair_of(base)
         weakened = {name for system, name in self._weakened if system == pair.name}
         if not weakened:
             return False
-        component = pair.renamed(old.component)
+        component = pair.renamed(base.component)
         # An empty name stands for the values of a chart or module, which may apply to any component.
         if component in weakened or "" in weakened:
             return True
         # A finding also goes when its check compares the component with a neighbour that is now as weak.
         is_edited = any(route[1:2] == (component,) for route in self._edits(pair.name).fields)
-        return not (is_edited or self._is_fixed_by_edits_outside(weakened, old))
+        return not (is_edited or self._is_fixed_by_edits_outside(weakened, base))
 
-    def _is_fixed_by_edits_outside(self, components: set[str], old: ReportedFinding) -> bool:
+    def _is_fixed_by_edits_outside(self, components: set[str], base: ReportedFinding) -> bool:
         """Return whether the finding comes back if all edits are rolled back, except those of these components."""
-        pair = self._matching.pair_of(old)
+        pair = self._matching.pair_of(base)
         edits = self._edits(pair.name)
         kept_routes = {(COMPONENT, name.partition("/")[0]) for name in components}
         fields_to_revert = [field for route, field in edits.fields.items() if route[:2] not in kept_routes]
         return bool(
-            fields_to_revert and edits.reverting.has_risk_without(fields_to_revert, old.code, risk_of(old, pair))
+            fields_to_revert and edits.reverting.has_risk_without(fields_to_revert, base.code, key_of(base, pair))
         )
 
-    def _is_gone_with_retired_work(self, old: ReportedFinding) -> bool:
+    def _is_gone_with_retired_work(self, base: ReportedFinding) -> bool:
         """Return whether an old finding is gone only because the change deletes work or switches it off."""
-        pair = self._matching.pair_of(old)
+        pair = self._matching.pair_of(base)
         retirement = self._retirement(pair.name)
-        if retirement.takes_subject_of(old):
+        if retirement.takes_subject_of(base):
             return True
         if not retirement.components:
             return False
         # The findings of neighbours go too: a store has enough connections once its client is deleted.
-        component = pair.renamed(old.component).partition("/")[0]
+        component = pair.renamed(base.component).partition("/")[0]
         is_repaired = self._edits(pair.name).writes_field_of(component, apart_from=retirement.components)
         return not is_repaired
 
     @cached_property
     def _gone_with_removed_demands(self) -> set[str]:
         """Return the fingerprints of old findings that would remain if the manifest kept the removed facts."""
-        if self._change.copies.after_with_old_demands is None:
+        if self._change.copies.head_with_base_demands is None:
             return set()
-        matching = self._change.match(self._change.before_with_new_facts, self._change.copies.after_with_old_demands)
-        return {finding.fingerprint for finding in matching.old.values()}
+        matching = self._change.match(self._change.documented_base, self._change.copies.head_with_base_demands)
+        return {finding.fingerprint for finding in matching.base_finding_of.values()}
 
     @cached_property
-    def gone_with_deleted_or_eased(self) -> dict[str, ReportedFinding]:
+    def gone_with_deleted_or_relaxed(self) -> dict[str, ReportedFinding]:
         """Return the base findings that are only gone because a value was deleted or relaxed.
 
         The keys are base fingerprints. Each value is that finding in a copy of the head with the old values restored.
         """
-        with_old_values = self._change.copies.after_with_old_values
-        if with_old_values is None or not self._matching.gone:
+        with_base_values = self._change.copies.head_with_base_values
+        if with_base_values is None or not self._matching.unmatched_base:
             return {}
-        matching = self._change.match(self._change.before_with_new_facts, with_old_values)
-        trial_findings = with_old_values.report.with_subsumed
+        matching = self._change.match(self._change.documented_base, with_base_values)
+        trial_findings = with_base_values.report.with_subsumed
         restored = {
-            old.fingerprint: finding for finding in trial_findings if (old := matching.old.get(finding.fingerprint))
+            base.fingerprint: finding
+            for finding in trial_findings
+            if (base := matching.base_finding_of.get(finding.fingerprint))
         }
         # If the old values do not fit the new manifest, nothing shows that a finding is gone without them.
-        invalid_systems = self._change.after.report.scope.systems - with_old_values.report.scope.systems
+        invalid_systems = self._change.head.report.scope.systems - with_base_values.report.scope.systems
         return {
-            old.fingerprint: restored.get(old.fingerprint, old)
-            for old in self._matching.gone
-            if old.fingerprint in restored or self._matching.pair_of(old).name in invalid_systems
+            base.fingerprint: restored.get(base.fingerprint, base)
+            for base in self._matching.unmatched_base
+            if base.fingerprint in restored or self._matching.pair_of(base).name in invalid_systems
         }
 
     @cached_property
     def no_longer_checked(self) -> list[ReportedFinding]:
         """Return the old findings that are gone only because their check now misses a value."""
-        return list(_findings_missing_a_value(self._matching, self._change.after.report, self._edits))
+        return list(_findings_missing_a_value(self._matching, self._change.head.report, self._edits))
 
 
 def _weakened_components(findings: Iterable[ReportedFinding]) -> set[tuple[str, str]]:
@@ -171,7 +175,7 @@ def _weakened_components(findings: Iterable[ReportedFinding]) -> set[tuple[str, 
 
 
 def _findings_missing_a_value(
-    matching: Matching, report: Report, edits: Callable[[str], Edits]
+    matching: FindingMatches, report: Report, edits: Callable[[str], CauseFinder]
 ) -> Iterator[ReportedFinding]:
     """Yield the old findings that are gone only because the change removes a value that their check needs."""
 
@@ -183,7 +187,7 @@ def _findings_missing_a_value(
     def lost_values(system: str) -> list[Route]:
         fields = edits(system).fields
         rejected = _settings_above_hard_limit(matching, system)
-        return [route for route in _lost_values(fields) if route not in rejected or fields[route].new]
+        return [route for route in _lost_values(fields) if route not in rejected or fields[route].head]
 
     @cache
     def hidden_values(system: str) -> list[Route]:
@@ -207,7 +211,7 @@ def _findings_missing_a_value(
         # A check of many limits nearly always misses some value. That counts only if the change has taken one away.
         return any(_may_affect_check(lost, route, needs) for lost in lost_values(pair.name))
 
-    yield from filter(misses_a_value, matching.gone)
+    yield from filter(misses_a_value, matching.unmatched_base)
 
 
 def _is_hidden(route: Route, hidden: list[Route], changed: Mapping[Route, ChangedField]) -> bool:
@@ -221,13 +225,15 @@ def _is_hidden(route: Route, hidden: list[Route], changed: Mapping[Route, Change
     return any(other[:2] == component_route for other in hidden)
 
 
-def _settings_above_hard_limit(matching: Matching, system: str) -> set[Route]:
+def _settings_above_hard_limit(matching: FindingMatches, system: str) -> set[Route]:
     """Return the routes of the settings that were above a hard limit.
 
     A draft may leave out such a setting once it is within the limit, so its absence is no lost value.
     """
-    gone = (old for old in matching.gone if old.limit_kind == "hard" and matching.pair_of(old).name == system)
-    routes = (matching.pair_of(old).moved(route_steps(old.path)) for old in gone)
+    gone = (
+        base for base in matching.unmatched_base if base.limit_kind == "hard" and matching.pair_of(base).name == system
+    )
+    routes = (matching.pair_of(base).moved(route_steps(base.path)) for base in gone)
     return {route for route in routes if route[-2:-1] == ("settings",)}
 
 
@@ -257,13 +263,13 @@ def _may_affect_check(lost: Route, finding_route: Route, needs: set[Route]) -> b
 
 def _lost_values(fields: Mapping[Route, ChangedField]) -> list[Route]:
     """Return the routes of the fields that lose their value in the change."""
-    routes_with_value = [route for route, field in fields.items() if field.new and field.new.is_known]
+    routes_with_value = [route for route, field in fields.items() if field.head and field.head.is_known]
     lost = []
     for route, field in fields.items():
-        if not field.old:
+        if not field.base:
             continue
         # A removed flow counts as a lost value, but a removed call or component doesn't.
-        is_whole_element = field.old.text == THERE
+        is_whole_element = field.base.text == THERE
         if is_whole_element and route[0] != "flows":
             continue
         # The value may only have changed its form, as when `replicas` becomes `replicas.min`.

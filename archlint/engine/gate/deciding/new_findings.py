@@ -8,14 +8,14 @@ from typing import TYPE_CHECKING, Final
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
-from archlint.engine.gate.deciding.reasons import Reason, why_not_new
+from archlint.engine.gate.deciding.reasons import NotNewReason, why_not_new
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.suppression.worsened_findings import AcceptedLevel
 from archlint.plugin import WARNING
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.loading.sides import CheckedRevision
     from archlint.engine.gate.revision_pair import RevisionPair
+    from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
     from archlint.engine.gate.spread.newly_affected import Affected
 
 SUPPRESSOR_NAME = "new-since"
@@ -31,7 +31,7 @@ class NewFindings:
     def __init__(
         self,
         change: RevisionPair,
-        decided: Mapping[str, Reason | None] | None = None,
+        decided: Mapping[str, NotNewReason | None] | None = None,
         merged: frozenset[str] = frozenset(),
     ) -> None:
         self.change: Final = change
@@ -48,7 +48,7 @@ class NewFindings:
         others = {key: reason for key, reason in self._reasons.items() if key not in fingerprints}
         return NewFindings(self.change, others, self._merged | fingerprints)
 
-    def why_not_new(self, finding: ReportedFinding) -> Reason | None:
+    def why_not_new(self, finding: ReportedFinding) -> NotNewReason | None:
         """Return why the finding is not new, or None if it is new. The answer is cached."""
         key = finding.fingerprint
         if key not in self._reasons:
@@ -77,9 +77,9 @@ class NewFindings:
 
     def remembered(self, finding: ReportedFinding) -> Iterator[EvidenceRow]:
         """Yield evidence rows with the finding's exposure and severity at the base revision, if they have risen."""
-        if before := self.change.matching.old.get(finding.fingerprint):
+        if base := self.change.matching.base_finding_of.get(finding.fingerprint):
             name = self.change.context.revision.revision
-            yield from AcceptedLevel.of(before).rows(finding, f"exposure at {name}", f"severity at {name}")
+            yield from AcceptedLevel.of(base).rows(finding, f"exposure at {name}", f"severity at {name}")
 
     def has_new_harm(self, finding: ReportedFinding) -> bool:
         """Return whether an existing finding harms a flow, write or successor that it spared before."""
@@ -92,12 +92,12 @@ class NewFindings:
         # `matching` has new measurements in its base too. What only they reveal doesn't block, but is still reported.
         return self.change.matching.newly_affected(finding) or self.change.matching_as_written.newly_affected(finding)
 
-    def only_in(self, trial: CheckedRevision) -> list[ReportedFinding]:
+    def only_in(self, trial: RevisionSnapshot) -> list[ReportedFinding]:
         """Return a trial's new warnings and errors, except those that the real change reports or suppresses too."""
-        trial_to_head = self.change.match(trial, self.change.after)
+        trial_to_head = self.change.match(trial, self.change.head)
         known = set()
-        for finding in self.change.after.report.findings:
-            in_trial = trial_to_head.old.get(finding.fingerprint)
+        for finding in self.change.head.report.findings:
+            in_trial = trial_to_head.base_finding_of.get(finding.fingerprint)
             if not in_trial:
                 continue
             if finding.suppressed or (finding.severity >= WARNING and self.is_new(finding)):
@@ -106,11 +106,11 @@ class NewFindings:
         only_in_trial = [finding for finding in risks if finding.fingerprint not in known]
         return sorted(distinct_findings(only_in_trial), key=by_urgency)
 
-    def _new_in(self, trial: CheckedRevision) -> Iterator[ReportedFinding]:
+    def _new_in(self, trial: RevisionSnapshot) -> Iterator[ReportedFinding]:
         """Yield the findings that would be new if the head revision were this trial."""
-        change = self.change.with_other_after(trial)
+        change = self.change.with_other_head(trial)
         for finding in NewFindings(change).among(trial.report):
             # A trial's rewritten manifests have no ignore comments, so skip the findings that the base suppresses.
-            base_finding = change.matching_as_written.old.get(finding.fingerprint)
+            base_finding = change.matching_as_written.base_finding_of.get(finding.fingerprint)
             if base_finding is None or not base_finding.suppressed:
                 yield finding

@@ -8,7 +8,7 @@ docs/reference/gate-rules.md. tests/engine/gate/deciding/test_reasons.py compare
 version, or a change can excuse itself.
 
 Two rules need more than one comparison, and so have no row: a new production inherits the findings of the first
-(productions/merging.py), and a change that harms another team is new despite any reason (teams/authors.py).
+(environments/merging.py), and a change that harms another team is new despite any reason (teams/attribution.py).
 """
 
 from __future__ import annotations
@@ -19,8 +19,8 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.between_systems import subject_of, target_in_other_system
 from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
 from archlint.engine.findings.priority import LOSS_OF_DATA, is_practice
-from archlint.engine.gate.deciding.fixed_findings import Repairs
-from archlint.engine.gate.matching.risks import (
+from archlint.engine.gate.deciding.fixed_findings import FixedFindings
+from archlint.engine.gate.matching.finding_keys import (
     has_less_exposure,
     has_more_room,
     is_margin_of,
@@ -36,7 +36,7 @@ from archlint.system.elements import Component
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
     from archlint.engine.gate.deciding.documented_risks import DocumentedRisks
-    from archlint.engine.gate.edits.fields import ChangedField
+    from archlint.engine.gate.diff.fields import ChangedField
     from archlint.engine.gate.revision_pair import RevisionPair
     from archlint.production.changes import Revisions
     from archlint.production.identity import Address
@@ -46,7 +46,7 @@ _MIN_SIBLINGS = 2
 
 
 @dataclass(frozen=True, slots=True)
-class Reason:
+class NotNewReason:
     """One reason why a finding is not new. `sentence` is what reports say."""
 
     sentence: str
@@ -79,19 +79,19 @@ def _has_same_facts(finding: ReportedFinding, change: RevisionPair) -> bool:
 
 def _is_in_first_manifest(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the finding comes with the team's first manifest, a plain one, and harms no other system."""
-    is_plain = change.matching.pair(finding.system).new_draft is None
+    is_plain = change.matching.pair(finding.system).head_draft is None
     return is_plain and change.analysis(_adds_first_manifest) and not _is_harm_of_new_system(finding, change)
 
 
 def _adds_first_manifest(change: RevisionPair) -> bool:
     request = change.context.request
-    had_manifests = request.others.replaced or any(not source.is_other for source in change.before.sources)
+    had_manifests = request.others.replaced or any(not source.is_other for source in change.base.sources)
     return not had_manifests and request.allow_new_ignores
 
 
 def _follows_from_new_facts(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the base files would have had the finding with the facts that the change adds."""
-    is_first_live_manifest = change.matching_as_written.pair(finding.system).old_draft is None
+    is_first_live_manifest = change.matching_as_written.pair(finding.system).base_draft is None
     # A finding without harm is a mistake in the manifest itself. It is new, unless the whole manifest is.
     can_be_old = bool(finding.harm) or is_first_live_manifest
     with_new_facts = change.matching
@@ -122,14 +122,14 @@ def _is_harm_of_new_system(finding: ReportedFinding, change: RevisionPair) -> bo
     edited_systems = {pair.name: pair for pair in change.edits.pairs} if change.context.request.others.joined else {}
     if change.joined is None:
         return False
-    adds_system = any(pair.old is None for pair in edited_systems.values())
+    adds_system = any(pair.base is None for pair in edited_systems.values())
     if not adds_system:
         return False
     is_in_unedited_system = finding.system not in edited_systems
     if is_in_unedited_system:
         return True
 
-    workspace = change.joined.after.workspace
+    workspace = change.joined.head.workspace
     subject = subject_of(finding, workspace)
     if finding.harm < LOSS_OF_DATA or not isinstance(subject, Component):
         return False
@@ -143,17 +143,17 @@ def _is_harm_of_new_system(finding: ReportedFinding, change: RevisionPair) -> bo
 
 def _follows_from_other_guess(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the base has the finding too when it is given the entry points guessed for the head."""
-    with_entries = change.copies.before_with_new_entries
-    return with_entries is not None and change.match(with_entries, change.after).existed_before(finding)
+    with_entries = change.copies.base_with_head_entries
+    return with_entries is not None and change.match(with_entries, change.head).existed_before(finding)
 
 
 def _is_left_by_repair(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the finding is the remainder of a worse one on its component that the change partly fixed."""
     if change.matching.has_blocking_new_harm(finding):
         return False
-    base_findings = change.matching.old_findings_of(finding.system, finding.component) if finding.component else []
-    was_in_base = finding.fingerprint in change.matching.old
-    fixed = change.analysis(Repairs)
+    base_findings = change.matching.base_findings_of(finding.system, finding.component) if finding.component else []
+    was_in_base = finding.fingerprint in change.matching.base_finding_of
+    fixed = change.analysis(FixedFindings)
     # 1. An exceeded limit is now only close to being reached.
     if same_limit := [before for before in base_findings if is_same_limit(finding, before)]:
         return not was_in_base and all(has_more_room(finding, old) for old in same_limit)
@@ -180,8 +180,8 @@ def _was_masked_by(fixed: ReportedFinding, finding: ReportedFinding, change: Rev
     """
     was_worse = (fixed.severity, fixed.priority) > (finding.severity, finding.priority)
     pair = change.matching.pair(finding.system)
-    old_causes = {tuple(pair.renamed(str(part)) for part in cause) for cause in fixed.causes}
-    if not old_causes.isdisjoint(finding.causes):
+    base_causes = {tuple(pair.renamed(str(part)) for part in cause) for cause in fixed.causes}
+    if not base_causes.isdisjoint(finding.causes):
         is_equally_urgent = (fixed.severity, fixed.priority) == (finding.severity, finding.priority)
         return was_worse or (is_equally_urgent and has_less_exposure(finding, fixed))
     return (
@@ -192,13 +192,13 @@ def _was_masked_by(fixed: ReportedFinding, finding: ReportedFinding, change: Rev
 def _is_imported(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the finding is about a resource that the change only imports, so that it ran before."""
     pair = change.matching.pair(finding.system)
-    if pair.revisions is None or pair.new_draft is None:
+    if pair.revisions is None or pair.head_draft is None:
         return False
     addresses = [pair.address_of(finding)]
     if not pair.is_added(finding.component):
         # A datastore's outage is also reported at its callers. Such a cause ends with (name, "component.loss").
         lost = (str(cause[-2]) for cause in finding.causes if cause[-1] == "component.loss")
-        addresses += map(pair.new_draft.addresses.get, lost)
+        addresses += map(pair.head_draft.addresses.get, lost)
     return any(pair.revisions.is_imported(address) for address in addresses if address)
 
 
@@ -210,10 +210,11 @@ def _was_undecided(finding: ReportedFinding, change: RevisionPair) -> bool:
     pair = change.matching.pair(finding.system)
     if (placeholder := pair.decided.get(finding.component)) is None:
         return False
-    base_findings = change.matching.old_findings_of(finding.system, pair.renamed(placeholder))
+    base_findings = change.matching.base_findings_of(finding.system, pair.renamed(placeholder))
     # Such a resource gets milder findings, so only exposures are compared.
     return any(
-        old.selector == finding.selector and not has_worsened(finding.exposure, old.exposure) for old in base_findings
+        base.selector == finding.selector and not has_worsened(finding.exposure, base.exposure)
+        for base in base_findings
     )
 
 
@@ -237,7 +238,7 @@ def _was_unread(finding: ReportedFinding, change: RevisionPair) -> bool:
     edits = change.causes(finding.system).suspects(finding)
     if is_copied_in(finding, change.matching.pair(finding.system), parts.regained, change.context.file):
         # The local copy of a remote chart or module isn't an edit, so drop the new values of added files.
-        edits = [edit for edit in edits if edit.before or change.context.file(edit.file).old]
+        edits = [edit for edit in edits if edit.before or change.context.file(edit.file).base]
     return all(map(parts.follows_from_regained, edits))
 
 
@@ -257,11 +258,11 @@ def _follows_from_first_alarms(finding: ReportedFinding, change: RevisionPair) -
         return False
     from archlint.production.verdicts.alarms import SEVERAL
 
-    old_alarms = _alarms_of(pair.revisions.before)
+    base_alarms = _alarms_of(pair.revisions.before)
     alarms_needed_to_report = SEVERAL if finding.path.endswith(".alert_at") else 1
-    if len(old_alarms) >= alarms_needed_to_report:
+    if len(base_alarms) >= alarms_needed_to_report:
         return False
-    only_adds_alarms = old_alarms < _alarms_of(pair.revisions.after)
+    only_adds_alarms = base_alarms < _alarms_of(pair.revisions.after)
     return only_adds_alarms and _is_unchanged(pair.address_of(finding), pair.revisions)
 
 
@@ -292,17 +293,17 @@ def _is_unused(finding: ReportedFinding, change: RevisionPair) -> bool:
 
 def _newly_unused(change: RevisionPair) -> set[tuple[str, str]]:
     """Return the system and name of each component that is unused in the head, but wasn't in the base."""
-    unused = (finding for finding in change.after.report.findings if Trait.UNUSED_COMPONENT in finding.traits)
+    unused = (finding for finding in change.head.report.findings if Trait.UNUSED_COMPONENT in finding.traits)
     return {(finding.system, finding.component) for finding in unused if not change.matching.existed_before(finding)}
 
 
 def _only_has_new_caller(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether a missing practice got more severe only because its unchanged component has new users."""
     # A missing practice is info until a flow needs its component, and a draft finds flows automatically.
-    before = change.matching.old.get(finding.fingerprint)
+    base = change.matching.base_finding_of.get(finding.fingerprint)
     if not is_practice(finding):
         return False
-    if before is not None and has_less_exposure(before, finding):
+    if base is not None and has_less_exposure(base, finding):
         return False
     pair = change.matching.pair(finding.system)
     edits = change.causes(finding.system)
@@ -313,7 +314,7 @@ def _only_has_new_caller(finding: ReportedFinding, change: RevisionPair) -> bool
     # The new users come from a component that the deployment files add.
     adds_component = any(route[0] == COMPONENT and pair.is_added(route[1]) for route in edits.fields if route[1:])
     has_deployment_files = pair.revisions is not None
-    only_severity_rose = before is not None and finding.exposure is None
+    only_severity_rose = base is not None and finding.exposure is None
     if adds_component and has_deployment_files and only_severity_rose:
         return True
     from archlint.engine.gate.deciding.moved_entries import behind_moved_entries
@@ -321,7 +322,7 @@ def _only_has_new_caller(finding: ReportedFinding, change: RevisionPair) -> bool
     # Or they come from a moved entry point. Some checks are silent until users are affected, so a base finding is only
     # required for a deployed object, which may have edits that no field shows.
     is_on_deployed_object = finding.address is not None
-    if is_on_deployed_object and before is None:
+    if is_on_deployed_object and base is None:
         return False
     return finding.component in behind_moved_entries(pair)
 
@@ -334,10 +335,10 @@ def _already_lacked_practice(finding: ReportedFinding, change: RevisionPair) -> 
     is_of_workload = route[0] == COMPONENT and set(field_keys).isdisjoint(EDGE_KEYS)
     if not is_practice(finding) or not is_of_workload:
         return False
-    if pair.old is None or pair.is_added(finding.component):
+    if pair.base is None or pair.is_added(finding.component):
         return False
 
-    was_reported = finding.fingerprint in change.matching.old
+    was_reported = finding.fingerprint in change.matching.base_finding_of
     edits = change.causes(finding.system)
     # A deployed object may have edits that no field shows, so only a base finding proves that it lacked the practice.
     is_on_deployed_object = finding.address is not None
@@ -357,15 +358,15 @@ def _adds_instances(field: ChangedField, workload: Route) -> bool:
     """Return whether the edit raises the replica or node count of a workload that was already running."""
     if field.route[:2] != workload[:2] or field.route[2:3] not in (("replicas",), ("nodes",)):
         return False
-    old = field.old.value if field.old else None
-    new = field.new.value if field.new else None
-    return isinstance(old, int) and isinstance(new, int) and 0 < old < new
+    base = field.base.value if field.base else None
+    head = field.head.value if field.head else None
+    return isinstance(base, int) and isinstance(head, int) and 0 < base < head
 
 
 def _declares_use(field: ChangedField) -> bool:
     """Return whether a manifest adds a flow or a link."""
-    new = field.new
-    if field.old is not None or new is None or not new.is_whole or new.version.is_drafted(new.path):
+    new = field.head
+    if field.base is not None or new is None or not new.is_whole or new.snapshot.is_drafted(new.path):
         return False
     return new.path[-2] in ("flows", *EDGE_KEYS)
 
@@ -373,23 +374,23 @@ def _declares_use(field: ChangedField) -> bool:
 def _is_like_siblings(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether an added component only skips a practice that at least two existing ones of its kind skip too."""
     pair = change.matching.pair(finding.system)
-    if Trait.WHOLE_HOST in finding.traits and (before := change.matching.old.get(finding.fingerprint)):
+    if Trait.WHOLE_HOST in finding.traits and (base := change.matching.base_finding_of.get(finding.fingerprint)):
         # Siblings on a host share one finding. Only existing components have edits of single fields.
         field = route_steps(finding.path)[2:]
         edits_existing = any(route[2:] == field for route in change.causes(finding.system).fields)
         if not is_practice(finding) or edits_existing:
             return False
         # The exposure of such a finding counts the components that it covers.
-        old_count = before.exposure or 1
-        new_count = finding.exposure or 1
-        return _MIN_SIBLINGS <= old_count < new_count
+        base_count = base.exposure or 1
+        head_count = finding.exposure or 1
+        return _MIN_SIBLINGS <= base_count < head_count
     if not is_practice(finding) or not pair.is_added(finding.component):
         return False
     siblings = {
         other.component
-        for other in change.after.report.findings
+        for other in change.head.report.findings
         if (other.system, other.selector) == (finding.system, finding.selector)
-        and other.fingerprint in change.matching.old
+        and other.fingerprint in change.matching.base_finding_of
         and pair.kind_of(other.component) == pair.kind_of(finding.component)
     }
     return len(siblings) >= _MIN_SIBLINGS
@@ -398,33 +399,35 @@ def _is_like_siblings(finding: ReportedFinding, change: RevisionPair) -> bool:
 # The first reason that applies counts. The order decides the sentence and the flags, never whether a finding is new.
 REASONS = (
     # The same risk, no worse. These come first, so that no other reason lists a finding that nobody needs to hear of.
-    Reason("already existed at {revision}", _existed_before, is_listed=False, for_changes=True),
-    Reason("only names or formatting changed", _has_same_facts, is_listed=False),
-    Reason("it only reaches more flows, which doesn't block for this risk", _only_reaches_more_flows),
+    NotNewReason("already existed at {revision}", _existed_before, is_listed=False, for_changes=True),
+    NotNewReason("only names or formatting changed", _has_same_facts, is_listed=False),
+    NotNewReason("it only reaches more flows, which doesn't block for this risk", _only_reaches_more_flows),
     # Production had the risk, whatever the change edits.
-    Reason("it already exists on the merged branch", None, for_changes=True),
-    Reason("the change adds the first manifest", _is_in_first_manifest),
-    Reason("the change only documents an existing risk", _follows_from_new_facts, is_documented=True),
-    Reason("only the inferred entry points changed", _follows_from_other_guess),
+    NotNewReason("it already exists on the merged branch", None, for_changes=True),
+    NotNewReason("the change adds the first manifest", _is_in_first_manifest),
+    NotNewReason("the change only documents an existing risk", _follows_from_new_facts, is_documented=True),
+    NotNewReason("only the inferred entry points changed", _follows_from_other_guess),
     # After those above, which show that nothing was repaired. Before those below, which would hide the repair.
-    Reason("it remains from a more severe finding that was partly fixed", _is_left_by_repair, is_rest_of_fixed=True),
+    NotNewReason(
+        "it remains from a more severe finding that was partly fixed", _is_left_by_repair, is_rest_of_fixed=True
+    ),
     # One side could not be seen. From the whole thing down to one value, because the larger cause explains more.
-    Reason("the resource is imported and was already running", _is_imported),
-    Reason("the resource may already have been deployed", _was_undecided),
-    Reason("it is caused by files that are no longer read", _follows_from_lost_part, for_changes=True),
-    Reason("its files weren't read before", _was_unread),
-    Reason("the value was unknown before", _was_unknown),
-    Reason("this alarm was already missing", _follows_from_first_alarms),
+    NotNewReason("the resource is imported and was already running", _is_imported),
+    NotNewReason("the resource may already have been deployed", _was_undecided),
+    NotNewReason("it is caused by files that are no longer read", _follows_from_lost_part, for_changes=True),
+    NotNewReason("its files weren't read before", _was_unread),
+    NotNewReason("the value was unknown before", _was_unknown),
+    NotNewReason("this alarm was already missing", _follows_from_first_alarms),
     # Nobody suffers from it. A part comes one commit before its first use, and goes one commit after its last.
-    Reason("the component is currently unused", _is_unused),
+    NotNewReason("the component is currently unused", _is_unused),
     # Last, because these risks do grow. They hold only for missing practices.
-    Reason("the component is unchanged and only gained a new caller", _only_has_new_caller),
-    Reason("the component already lacked this practice", _already_lacked_practice),
-    Reason("at least two similar components already have this finding", _is_like_siblings),
+    NotNewReason("the component is unchanged and only gained a new caller", _only_has_new_caller),
+    NotNewReason("the component already lacked this practice", _already_lacked_practice),
+    NotNewReason("at least two similar components already have this finding", _is_like_siblings),
 )
 
 
-def why_not_new(finding: ReportedFinding, change: RevisionPair, is_merged: bool) -> Reason | None:
+def why_not_new(finding: ReportedFinding, change: RevisionPair, is_merged: bool) -> NotNewReason | None:
     """Return the first reason why the finding is not new, or None if it is new."""
     is_of_change = finding.code in change.codes_of_changes
     for reason in REASONS:

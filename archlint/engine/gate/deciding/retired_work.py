@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import ALARMS, COMPONENT, Route
 from archlint.engine.findings.results import THERE
-from archlint.engine.gate.edits.fields import ChangedField
-from archlint.engine.gate.matching.risks import risk_of
+from archlint.engine.gate.diff.fields import ChangedField
+from archlint.engine.gate.matching.finding_keys import key_of
 from archlint.manifest.field_paths import split_route
 
 if TYPE_CHECKING:
@@ -36,8 +36,8 @@ class Retirement:
         """Return the names of the components and flows that are deleted or scaled to 0, or lose work."""
         names = {route[1] for route in self._fields if route[1:] and self._ends_work(route)}
         # Add deleted workloads too: one may have no component, or share it with another version, and so edit no field.
-        before = self._pair.revisions.before if self._pair.revisions else None
-        return names | {address.name for address in self._deleted_addresses if before and before.workload_at(address)}
+        base = self._pair.revisions.before if self._pair.revisions else None
+        return names | {address.name for address in self._deleted_addresses if base and base.workload_at(address)}
 
     def _ends_work(self, route: Route) -> bool:
         """Return whether this edited field deletes a component or flow, scales it to 0, or takes work from it."""
@@ -48,9 +48,9 @@ class Retirement:
         owner_route = route[:2]
         keys = route[2:]
         if keys in _COUNT_FIELDS:
-            return field.new is not None and field.new.text == "0"
+            return field.head is not None and field.head.text == "0"
         if keys in _SCHEDULE_FIELDS:
-            if field.new is not None:
+            if field.head is not None:
                 return False
             has_other_schedule = any((*owner_route, *other) in self._routes_set_in_head for other in _SCHEDULE_FIELDS)
             return not has_other_schedule
@@ -61,9 +61,9 @@ class Retirement:
 
     def _loses_link(self, route: Route) -> bool:
         """Return whether the deleted item was a trigger or a link in the manifest, and no new link replaces it."""
-        old = self._fields[route].old
+        base = self._fields[route].base
         # A manifest can't show whether a link was removed or is just no longer declared.
-        was_declared = old is not None and not old.version.is_drafted(old.path)
+        was_declared = base is not None and not base.snapshot.is_drafted(base.path)
         carried_work = self._is_trigger(route) or (was_declared and _is_work(route))
         return carried_work and not self._gains_edge(route)
 
@@ -72,10 +72,10 @@ class Retirement:
         section, _ = self._pair.kind_of(route[1]) or ("", "")
         return route[2] == "consumes" or (route[2] == "calls" and section in _ENTRY_SECTIONS)
 
-    def takes_subject_of(self, old: ReportedFinding) -> bool:
+    def takes_subject_of(self, base: ReportedFinding) -> bool:
         """Return whether the object, alarm, component or call that an old finding is about is deleted."""
-        subject_route = risk_of(old, self._pair).thing
-        if old.address in self._deleted_addresses or self._alarm_at(old) in self._deleted_addresses:
+        subject_route = key_of(base, self._pair).subject
+        if base.address in self._deleted_addresses or self._alarm_at(base) in self._deleted_addresses:
             return True
         deleted = (route for route, field in self._fields.items() if _is_deleted(field))
         # A deleted call doesn't count if its component gains another link, such as a queue, that may do the same work.
@@ -83,9 +83,9 @@ class Retirement:
             subject_route[: len(route)] == route and not self._gains_edge(route) for route in deleted if _is_work(route)
         )
 
-    def _alarm_at(self, old: ReportedFinding) -> Address | None:
+    def _alarm_at(self, base: ReportedFinding) -> Address | None:
         """Return the old address of the alarm that a finding is about, or None if it is not about an alarm."""
-        keys = tuple(split_route(old.path))
+        keys = tuple(split_route(base.path))
         revisions = self._pair.revisions
         is_alarm = keys[:2] == ALARMS and len(keys) > 2
         return revisions.before.alarms.get(keys[2]) if revisions and is_alarm else None
@@ -100,11 +100,11 @@ class Retirement:
     @cached_property
     def _routes_set_in_head(self) -> set[Route]:
         """Return the routes of the edited fields that have a value in the head revision."""
-        return {route for route, field in self._fields.items() if field.new}
+        return {route for route, field in self._fields.items() if field.head}
 
     @cached_property
     def _added_routes(self) -> set[Route]:
-        return {route for route, field in self._fields.items() if not field.old}
+        return {route for route, field in self._fields.items() if not field.base}
 
     @cached_property
     def _deleted_addresses(self) -> set[Address]:
@@ -114,7 +114,7 @@ class Retirement:
 def _is_deleted(field: ChangedField) -> bool:
     """Return whether the changed field is a whole component or list item that is removed."""
     # Only a whole element has the placeholder THERE as its text.
-    return field.new is None and field.old is not None and field.old.text == THERE
+    return field.head is None and field.base is not None and field.base.text == THERE
 
 
 def _is_work(route: Route) -> bool:

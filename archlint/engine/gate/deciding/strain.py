@@ -12,14 +12,14 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import Route, route_steps
 from archlint.engine.findings.priority import is_single_point
-from archlint.engine.gate.edits.effects import strain_of
-from archlint.engine.gate.matching.risks import risk_of
+from archlint.engine.gate.diff.effects import strain_of
+from archlint.engine.gate.matching.finding_keys import key_of
 from archlint.plugin import WARNING, Trait
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
-    from archlint.engine.gate.edits.causes import Edits
-    from archlint.engine.gate.edits.fields import ChangedField
+    from archlint.engine.gate.attribution.causes import CauseFinder
+    from archlint.engine.gate.diff.fields import ChangedField
     from archlint.engine.gate.matching.systems import SystemPair
 
 _CAPACITY_TRAITS = frozenset(
@@ -30,45 +30,45 @@ _CAPACITY_TRAITS = frozenset(
 class Strain:
     """The edits that remove capacity from one system or add load. `added` are its new findings, suppressed or not."""
 
-    def __init__(self, edits: Edits, added: Sequence[ReportedFinding]) -> None:
+    def __init__(self, edits: CauseFinder, added: Sequence[ReportedFinding]) -> None:
         self._edits = edits
         self._new_findings = added
         self._cuts_and_added_loads = [field for field in edits.fields.values() if strain_of(field)]
 
-    def hides(self, old: ReportedFinding, pair: SystemPair) -> bool:
+    def hides(self, base: ReportedFinding, pair: SystemPair) -> bool:
         """Return whether a base finding is only gone because the change removes capacity or adds load.
 
         A cut that causes no new finding may be a real fix, unless the base finding called for more capacity.
         """
-        if old.address is not None:  # a draft's fields don't show what was edited in an object
+        if base.address is not None:  # a draft's fields don't show what was edited in an object
             return False
-        suspects = self._cuts_and_added_loads if _needs_more_capacity(old) else self._harmful_fields
+        suspects = self._cuts_and_added_loads if _needs_more_capacity(base) else self._harmful_fields
         if not suspects:
             return False
         other_routes = self._edits.fields.keys() - {field.route for field in suspects}
         # With no other edit, nothing else can have removed the finding.
         if not other_routes:
             return True
-        risk = risk_of(old, pair)
-        returns_if_reverted = self._edits.reverting.has_risk_without(suspects, old.code, risk)
+        risk = key_of(base, pair)
+        returns_if_reverted = self._edits.reverting.has_risk_without(suspects, base.code, risk)
         # If no trial is possible, assume that only another edit of the same component can have fixed it.
         if returns_if_reverted is None:
             component_route = risk.field[:2]
             return not any(route[:2] == component_route for route in other_routes)
         return returns_if_reverted
 
-    def separates(self, new: ReportedFinding, old: ReportedFinding) -> bool:
-        """Return whether `new` is a capacity risk caused by less capacity or more load, and `old` is another kind.
+    def separates(self, head: ReportedFinding, base: ReportedFinding) -> bool:
+        """Return whether `head` is a capacity risk caused by less capacity or more load, and `base` is another kind.
 
         The new finding then isn't the old one in another form, so the old one may count as fixed.
         """
         if not self._cuts_and_added_loads:
             return False
-        is_old_about_capacity = is_single_point(old) or not _CAPACITY_TRAITS.isdisjoint(old.traits)
+        is_old_about_capacity = is_single_point(base) or not _CAPACITY_TRAITS.isdisjoint(base.traits)
         if is_old_about_capacity:
             return False
-        is_new_about_capacity = not _CAPACITY_TRAITS.isdisjoint(new.traits)
-        return is_new_about_capacity and bool(self._edits.reverting.is_cause(self._cuts_and_added_loads, new))
+        is_new_about_capacity = not _CAPACITY_TRAITS.isdisjoint(head.traits)
+        return is_new_about_capacity and bool(self._edits.reverting.is_cause(self._cuts_and_added_loads, head))
 
     @cached_property
     def _harmful_fields(self) -> list[ChangedField]:

@@ -6,9 +6,9 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence, Set
 
-from archlint.engine.gate.edits.lines import ChangedFile, without_comment
-from archlint.engine.gate.loading.sides import CheckedRevision
+from archlint.engine.gate.diff.lines import ChangedFile, without_comment
 from archlint.engine.gate.result import EnvironmentResult
+from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
 from archlint.files.inventory import UnreadInput
 
 _SWITCHED_OFF = re.compile(r"""(?i)[:=]\s*["']?(?:false|0|null|\[\]|\{\})["']?\s*(?:[,}]|$)""")
@@ -18,11 +18,11 @@ def lost_parts(comparisons: Iterable[EnvironmentResult]) -> set[str]:
     """Return the names of the auxiliary parts that a production loses, and of the secrets that it newly lacks."""
     names: set[str] = set()
     for comparison in comparisons:
-        old = list(_auxiliary_inputs(comparison.before))
-        new = list(_auxiliary_inputs(comparison.after))
-        removed = _count_by_name(old) - _count_by_name(new)
+        base = list(_auxiliary_inputs(comparison.base))
+        head = list(_auxiliary_inputs(comparison.head))
+        removed = _count_by_name(base) - _count_by_name(head)
         # A rejected input is one that the deployment tool fails on too, such as a missing file of secrets.
-        newly_missing = _count_by_name(unread for unread in new if unread.is_rejected) - _count_by_name(old)
+        newly_missing = _count_by_name(unread for unread in head if unread.is_rejected) - _count_by_name(base)
         names.update(removed, newly_missing)
     return names
 
@@ -33,8 +33,8 @@ def reduced_parts(
     """Yield the names of the auxiliary parts whose settings an edit of this file deletes or switches off."""
     names = {unread.name for unread in old if unread.is_auxiliary and not unread.is_secret}
     for name in names.intersection(unread.name for unread in new):
-        before = [file.old[line - 1] for line in _lines_of_part(name, old, deleted)]
-        after = [file.new[line - 1] for line in _lines_of_part(name, new, written)]
+        before = [file.base[line - 1] for line in _lines_of_part(name, old, deleted)]
+        after = [file.head[line - 1] for line in _lines_of_part(name, new, written)]
         if len(after) < len(before) or _count_switched_off(after) > _count_switched_off(before):
             yield name
 
@@ -48,13 +48,17 @@ def _count_switched_off(lines: Iterable[str]) -> int:
     return sum(len(_SWITCHED_OFF.findall(without_comment(line))) for line in lines)
 
 
-def _auxiliary_inputs(side: CheckedRevision) -> Iterator[UnreadInput]:
-    return (unread for unread in (*side.inventory.unread_inputs, *inputs_of_named_sources(side)) if unread.is_auxiliary)
+def _auxiliary_inputs(snapshot: RevisionSnapshot) -> Iterator[UnreadInput]:
+    return (
+        unread
+        for unread in (*snapshot.inventory.unread_inputs, *inputs_of_named_sources(snapshot))
+        if unread.is_auxiliary
+    )
 
 
-def inputs_of_named_sources(side: CheckedRevision) -> Iterator[UnreadInput]:
+def inputs_of_named_sources(snapshot: RevisionSnapshot) -> Iterator[UnreadInput]:
     """Yield the unread inputs of the drafts that have no inventory, because their sources need no search."""
-    for draft in side.drafts.values():
+    for draft in snapshot.drafts.values():
         if draft.inventory is None:
             yield from draft.imported.unread_inputs
 

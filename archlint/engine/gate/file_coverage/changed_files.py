@@ -12,9 +12,9 @@ from functools import cached_property
 
 from archlint.engine.findings.results import FileVerdict
 from archlint.engine.gate.context import GateContext
-from archlint.engine.gate.edits.comments import changes_only_comments
+from archlint.engine.gate.diff.comments import changes_only_comments
 from archlint.engine.gate.file_coverage.auxiliary_parts import inputs_of_named_sources, lost_parts, reduced_parts
-from archlint.engine.gate.file_coverage.open_checks import undecided_files
+from archlint.engine.gate.file_coverage.open_checks import partly_checked_files
 from archlint.engine.gate.file_coverage.other_environments import OtherEnvironments
 from archlint.engine.gate.file_coverage.unread_files import changes_only_image_tags
 from archlint.engine.gate.file_coverage.unused_files import (
@@ -23,8 +23,8 @@ from archlint.engine.gate.file_coverage.unused_files import (
     UnusedFiles,
     with_folders,
 )
-from archlint.engine.gate.loading.sides import CheckedRevision
 from archlint.engine.gate.result import EnvironmentResult
+from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
 from archlint.engine.live.choice import configured_choice
 from archlint.engine.request import Request
 from archlint.files.discovery import is_discovered, shown_path
@@ -51,15 +51,15 @@ class ChangedFileVerdicts:
     ) -> None:
         revision = context.revision
         request = context.request
-        base_sides = [comparison.before for comparison in comparisons]
-        head_sides = [comparison.after for comparison in comparisons]
+        base_snapshots = [comparison.base for comparison in comparisons]
+        head_snapshots = [comparison.head for comparison in comparisons]
         self._revision = revision
         self._request = request
         self._comparisons = comparisons
         self._default_inventory = usual.report.inventory or Contents()
-        self._sides = (*base_sides, *head_sides)
-        self._old = _merge_inventories(base_sides, revision)
-        self._new = _merge_inventories(head_sides, revision)
+        self._sides = (*base_snapshots, *head_snapshots)
+        self._old = _merge_inventories(base_snapshots, revision)
+        self._new = _merge_inventories(head_snapshots, revision)
         is_chosen = bool(usual.report.inventory and usual.report.inventory.is_chosen)
         roles = _configured_roles(self._sides, request)
         self._unused = UnusedFiles(revision, self._old, self._new, roles, is_chosen=is_chosen)
@@ -72,7 +72,7 @@ class ChangedFileVerdicts:
         changed = (path for path in self._revision.changed if not self._is_left_out(path))
         verdicts = {path: verdict for path in changed if (verdict := self._verdict(path))}
         verdicts |= self._verdicts_for_computed_inputs(verdicts)
-        undecided = undecided_files(self._comparisons, verdicts, self._request.exclude)
+        undecided = partly_checked_files(self._comparisons, verdicts, self._request.exclude)
         return dict(self._verdicts_for_switched_parts()) | verdicts | undecided
 
     def _verdict(self, path: str) -> FileVerdict | None:
@@ -138,7 +138,7 @@ class ChangedFileVerdicts:
     @cached_property
     def _read_paths(self) -> set[str]:
         """Return the paths of all files that either side has read."""
-        drawn = (path for side in self._sides for draft in side.drafts.values() for path in draft.drawn_from)
+        drawn = (path for snapshot in self._sides for draft in snapshot.drafts.values() for path in draft.drawn_from)
         return {*self._old.inputs, *self._new.inputs, *map(os.path.realpath, set(drawn))}
 
     def _touched_unread_parts(self, path: str) -> list[UnreadInput]:
@@ -153,7 +153,7 @@ class ChangedFileVerdicts:
         if not head_parts and not base_parts:
             return []
         file = self._file(path)
-        if not any(file.old) and not any(file.new):  # no text, such as an archive
+        if not any(file.base) and not any(file.head):  # no text, such as an archive
             return list(filter(self._needs_review, (*head_parts, *base_parts)))
         return self._parts_on_edited_lines(path, base_parts, head_parts)
 
@@ -162,8 +162,8 @@ class ChangedFileVerdicts:
     ) -> list[UnreadInput]:
         """Return those of a file's unread parts that have a written or deleted line of code, and need a review."""
         file = self._file(path)
-        written = _lines_with_code(file.replaced, file.new)
-        deleted = _lines_with_code(file.deleted, file.old)
+        written = _lines_with_code(file.replaced, file.head)
+        deleted = _lines_with_code(file.deleted, file.base)
         if (not written and not deleted) or changes_only_comments(path, self._revision):
             return []
 
@@ -182,7 +182,7 @@ class ChangedFileVerdicts:
         if not self._unsupported_programs or not self._unused.is_searched(path):
             return []
         file = self._file(path)
-        text = "\n".join((*file.old, *file.new))
+        text = "\n".join((*file.base, *file.head))
         from_root = self._revision.from_root
         programs = [
             unread
@@ -191,12 +191,12 @@ class ChangedFileVerdicts:
         ]
         if not programs or changes_only_image_tags(file):
             return []
-        edits_code = _lines_with_code(file.replaced, file.new) or _lines_with_code(file.deleted, file.old)
+        edits_code = _lines_with_code(file.replaced, file.head) or _lines_with_code(file.deleted, file.base)
         if not edits_code:
             return []
 
         # Editing an auxiliary part, such as an encrypted file of secrets, doesn't make the result "Incomplete".
-        is_encrypted = file.new and _ENCRYPTED.search(text)
+        is_encrypted = file.head and _ENCRYPTED.search(text)
         if is_encrypted and is_auxiliary("file", os.path.basename(path)):
             return [replace(unread, is_auxiliary=True) for unread in programs]
 
@@ -257,12 +257,16 @@ class ChangedFileVerdicts:
     def _verdicts_for_switched_parts(self) -> Iterator[tuple[str, FileVerdict]]:
         """Yield "not checked" for each unchanged unread part that another edit adds to or removes from production."""
         changed = {ancestor for path in self._revision.changed for ancestor in with_folders(path)}
-        for side, other_side, verb in ((self._old, self._new, "no longer"), (self._new, self._old, "now")):
-            if not other_side.entries:
+        for snapshot, other_snapshot, verb in ((self._old, self._new, "no longer"), (self._new, self._old, "now")):
+            if not other_snapshot.entries:
                 continue  # that side has no live manifest: adding one changes nothing that is deployed
-            edited_or_in_both = {*changed, *other_side.inputs, *(unread.path for unread in other_side.unread_inputs)}
+            edited_or_in_both = {
+                *changed,
+                *other_snapshot.inputs,
+                *(unread.path for unread in other_snapshot.unread_inputs),
+            }
             parts_by_path: dict[str, list[UnreadInput]] = {}
-            for unread in side.unread_inputs:
+            for unread in snapshot.unread_inputs:
                 if unread.path in edited_or_in_both:
                     continue
                 is_broken_or_unsupported = unread.is_rejected or unread.form
@@ -276,29 +280,31 @@ class ChangedFileVerdicts:
                 yield path, replace(verdict, reason=reason, has_old_state=True)
 
 
-def _configured_roles(sides: Iterable[CheckedRevision], request: Request) -> list[StatedRole]:
+def _configured_roles(snapshots: Iterable[RevisionSnapshot], request: Request) -> list[StatedRole]:
     """Return the `roles` from the configurations of all manifests of these sides."""
     if (configurations := request.configurations) is None:
         return []
-    manifests = dict.fromkeys(source.name for side in sides for source in side.sources if not source.is_other)
+    manifests = dict.fromkeys(
+        source.name for snapshot in snapshots for source in snapshot.sources if not source.is_other
+    )
     return [role for name in manifests for role in configured_choice(configurations.of_manifest(name)).roles]
 
 
 def _changed_inputs(comparisons: Iterable[EnvironmentResult]) -> Iterator[tuple[Inputs, bool]]:
     """Yield the changed inputs of each unread Terraform module and resource, and whether the change removes it."""
     for comparison in comparisons:
-        if not comparison.before.drafts:
+        if not comparison.base.drafts:
             continue
-        old = _inputs_by_address(comparison.before)
-        new = _inputs_by_address(comparison.after)
-        for address, inputs in (old | new).items():
-            if address not in old or address not in new or old[address].values.value != inputs.values.value:
-                yield inputs, address not in new
+        base = _inputs_by_address(comparison.base)
+        head = _inputs_by_address(comparison.head)
+        for address, inputs in (base | head).items():
+            if address not in base or address not in head or base[address].values.value != inputs.values.value:
+                yield inputs, address not in head
 
 
-def _inputs_by_address(side: CheckedRevision) -> dict[Address, Inputs]:
+def _inputs_by_address(snapshot: RevisionSnapshot) -> dict[Address, Inputs]:
     """Return the inputs of a side's unread Terraform modules and resources, by address."""
-    all_inputs = (inputs for draft in side.drafts.values() for inputs in draft.production.inputs)
+    all_inputs = (inputs for draft in snapshot.drafts.values() for inputs in draft.production.inputs)
     return {inputs.address: inputs for inputs in all_inputs if inputs.address.format == TERRAFORM}
 
 
@@ -319,17 +325,17 @@ def _lines_with_code(numbers: Iterable[int], lines: Sequence[str]) -> set[int]:
     return {number for number, text in texts if text.startswith("#@") or (text and not text.startswith(("#", "//")))}
 
 
-def _merge_inventories(sides: Sequence[CheckedRevision], revision: Revision) -> Contents:
+def _merge_inventories(snapshots: Sequence[RevisionSnapshot], revision: Revision) -> Contents:
     """Return one inventory for the sides of all productions.
 
     If a file is named after a production that reads it, only that production decides what in it is unread.
     """
-    inventories = [side.report.inventory for side in sides if side.report.inventory]
+    inventories = [snapshot.report.inventory for snapshot in snapshots if snapshot.report.inventory]
     inputs_by_production: dict[str, set[str]] = {}
     for inventory in inventories:
         if inventory.environments:
             inputs_by_production.setdefault(inventory.environments[0], set()).update(inventory.inputs)
-    unread_inputs = [unread for side in sides for unread in inputs_of_named_sources(side)]
+    unread_inputs = [unread for snapshot in snapshots for unread in inputs_of_named_sources(snapshot)]
     for inventory in inventories:
         for unread in inventory.unread_inputs:
             owner = (

@@ -6,9 +6,9 @@ from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 
 from archlint.engine.findings.results import THERE, Edit, FileVerdict, Report
 from archlint.engine.gate.context import GateContext
-from archlint.engine.gate.edits.fields import ChangedField, single_values
-from archlint.engine.gate.edits.lines import HEADING, ChangedFile, assignments_on, safe_to_show
-from archlint.engine.gate.edits.secrets import open_values
+from archlint.engine.gate.diff.fields import ChangedField, single_values
+from archlint.engine.gate.diff.lines import HEADING, ChangedFile, assignments_on, safe_to_show
+from archlint.engine.gate.diff.secrets import open_values
 from archlint.engine.gate.matching.systems import SystemPair
 from archlint.engine.gate.result import EnvironmentResult
 from archlint.files.revision import Revision
@@ -68,8 +68,8 @@ def unread_deletions(
             continue
         is_in_deleted_resource = any((value.file, line) in deleted_resource_lines for line in file.hunk_at(value.line))
         if not is_in_deleted_resource:
-            key, old_value = _safe_key_and_value(value, file, public)
-            edits[place] = Edit(value.file, line_in_head, key, old_value)
+            key, base_value = _safe_key_and_value(value, file, public)
+            edits[place] = Edit(value.file, line_in_head, key, base_value)
     return tuple(edits.values())
 
 
@@ -91,23 +91,23 @@ def _deleted_values(files: Mapping[str, ChangedFile]) -> Iterator[_DeletedValue]
         assignment
         for file in files.values()
         for line in file.replaced
-        for assignment in assignments_on(file.new, line).items()
+        for assignment in assignments_on(file.head, line).items()
     }
     for name, file in files.items():
         new_texts_by_hunk: dict[range, set[str]] = {}
         for line, hunk in file.replaced.items():
-            for key, text in assignments_on(file.new, line).items():
+            for key, text in assignments_on(file.head, line).items():
                 new_texts_by_hunk.setdefault(hunk, set()).update((key, text))
-        if not file.new:  # the whole file is deleted
+        if not file.head:  # the whole file is deleted
             continue
         for line in file.deleted:
             new_texts = new_texts_by_hunk.get(file.hunk_at(line), set())
-            for key, text in assignments_on(file.old, line).items():
+            for key, text in assignments_on(file.base, line).items():
                 has_moved = (key, text) in written
                 is_replaced = key in new_texts or text in new_texts
                 if has_moved or is_replaced or key in _KEYS_WITHOUT_VALUE:
                     continue
-                if _affects_deployment(key, file.old_headings_above(line)):
+                if _affects_deployment(key, file.base_headings_above(line)):
                     yield _DeletedValue(name, line, key, text)
 
 
@@ -124,7 +124,7 @@ def _public_values(pairs: Iterable[SystemPair]) -> set[str]:
 
 def _safe_key_and_value(value: _DeletedValue, file: ChangedFile, public: Container[str]) -> tuple[str, str]:
     """Return the key and the old value for a message, with a placeholder for whichever may be a secret."""
-    if value.line in file.old_secrets:
+    if value.line in file.base_secrets:
         return "a secret", THERE
     quoted = safe_to_show(value.key, value.text) if value.text in public else ""
     return value.key, quoted or THERE
@@ -133,12 +133,12 @@ def _safe_key_and_value(value: _DeletedValue, file: ChangedFile, public: Contain
 def _origins_of_deleted_subjects(pair: SystemPair) -> Iterator[Origin]:
     """Yield the old places of the objects, resources and components that are deleted as a whole."""
     assert pair.revisions is not None
-    assert pair.old_draft is not None
-    assert pair.new_draft is not None
+    assert pair.base_draft is not None
+    assert pair.head_draft is not None
     yield from (thing.origin for thing in pair.revisions.deleted)
-    for path, origin in pair.old_draft.finished.origins.items():
+    for path, origin in pair.base_draft.finished.origins.items():
         name = str(path[1]) if path[1:] else ""
-        if name in pair.old_draft.addresses and pair.renamed(name) not in pair.new_draft.addresses:
+        if name in pair.base_draft.addresses and pair.renamed(name) not in pair.head_draft.addresses:
             yield origin
 
 
@@ -151,26 +151,26 @@ def _origins_of_evaluated_values(
     replacement.
     """
     assert pair.revisions is not None
-    assert pair.old_draft is not None
+    assert pair.base_draft is not None
     for field in single_values(pair, diff).values():
-        if field.old and field.new and (origin := pair.old_draft.origin(field.old.path)):
+        if field.base and field.head and (origin := pair.base_draft.origin(field.base.path)):
             yield origin
-    for address, old in _edited_subjects(pair.revisions):
+    for address, base in _edited_subjects(pair.revisions):
         store = store_at(address)
         evaluated_keys = (*store.safeguards, *store.replacing_attributes) if store else ()
-        for path, part in _leaves(old, ()):
+        for path, part in _leaves(base, ()):
             if part.file.name in files and (path in evaluated_keys or default_of(address.type, path)):
                 yield part.origin
 
 
 def _edited_subjects(revisions: Revisions) -> Iterable[tuple[Address, Part]]:
     """Return the address and old content of each object, module input and resource that the change edits."""
-    sides = [(old.address, old.part, new.part) for old, new in revisions.kept_objects]
-    sides += [(old.address, old.values, new.values) for old, new in revisions.kept_inputs]
+    snapshots = [(base.address, base.part, head.part) for base, head in revisions.kept_objects]
+    snapshots += [(base.address, base.values, head.values) for base, head in revisions.kept_inputs]
     for change in revisions.resources:
         if change.before and change.after:
-            sides.append((change.address, change.before.body.part, change.after.body.part))
-    return [(address, old) for address, old, new in sides if old.value != new.value]
+            snapshots.append((change.address, change.before.body.part, change.after.body.part))
+    return [(address, base) for address, base, head in snapshots if base.value != head.value]
 
 
 def _leaves(part: Part, keys: tuple[str, ...]) -> Iterator[tuple[str, Part]]:

@@ -7,9 +7,9 @@ from archlint.engine.gate.file_coverage.changed_files import ChangedFileVerdicts
 from archlint.engine.gate.file_coverage.coverage import FileCoverage
 from archlint.engine.gate.file_coverage.deleted_values import unread_deletions
 from archlint.engine.gate.file_coverage.missing_history import (
-    mark_uncompared,
+    mark_unchecked_findings,
     notes_on_private_inputs,
-    verdicts_without_old_state,
+    verdicts_without_history,
     without_excluded_files,
 )
 from archlint.engine.gate.file_coverage.partial_clones import account_for_partial_clone
@@ -23,14 +23,14 @@ def with_deployment_files(
 ) -> GateResult:
     """Return the merged result with a verdict on each changed file, and with the deletions that no check evaluated."""
     revision = context.revision
-    bases = [compared.before for compared in environments.results]
+    bases = [compared.base for compared in environments.results]
     by_path = ChangedFileVerdicts(context, environments.default, environments.results).verdicts()
-    by_path |= dict(verdicts_without_old_state(revision, bases, by_path))
+    by_path |= dict(verdicts_without_history(revision, bases, by_path))
     verdicts = tuple(by_path[path] for path in sorted(by_path))
     deletions = unread_deletions(environments.results, result.report, verdicts, context)
     report = result.report.with_notes(map(Note, notes_on_private_inputs(revision, bases)))
     # `exclude` drops the verdict on a file without a base version, but can't make its findings old or fixed.
-    report, summary = mark_uncompared(report, result.summary, verdicts)
+    report, summary = mark_unchecked_findings(report, result.summary, verdicts)
     verdicts = without_excluded_files(verdicts, context.request.exclude)
-    report, verdicts = account_for_partial_clone(report, verdicts, environments.default.before, revision)
+    report, verdicts = account_for_partial_clone(report, verdicts, environments.default.base, revision)
     return result._replace(report=report, summary=summary, coverage=FileCoverage(verdicts), unread_deletions=deletions)

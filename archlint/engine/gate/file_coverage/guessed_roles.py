@@ -7,7 +7,7 @@ import os
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.results import FileVerdict
-from archlint.engine.gate.edits.lines import ChangedFile
+from archlint.engine.gate.diff.lines import ChangedFile
 from archlint.engine.gate.file_coverage.exclude_advice import roles_advice
 from archlint.engine.gate.file_coverage.unread_files import is_of_production, settings_in
 from archlint.files.discovery import shown_path
@@ -36,9 +36,9 @@ def verdict_on_guess(
         return None
     name = revision.from_root(path)
     file = ChangedFile(path, revision)
-    if settings_in(file.old, name) == settings_in(file.new, name):
+    if settings_in(file.base, name) == settings_in(file.head, name):
         return None
-    for lines in (file.new, file.old):  # the change may remove the only sign
+    for lines in (file.head, file.base):  # the change may remove the only sign
         if sign := sign_of_production(name, "\n".join(lines), is_reusable=entry.rule == UNCALLED_MODULE):
             guess = entry.reason or f"it seems to be for '{entry.environment}'"
             reason = f"it was skipped because {guess}, but {sign}"

@@ -7,10 +7,10 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
 from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding, Suppressed
-from archlint.engine.gate.file_coverage.uncompared import moved_submodule_verdict
+from archlint.engine.gate.file_coverage.unchecked_files import moved_submodule_verdict
 from archlint.engine.gate.file_coverage.unused_files import holds_secrets
-from archlint.engine.gate.loading.sides import CheckedRevision
 from archlint.engine.gate.result import ChangeSummary
+from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
 from archlint.files.discovery import shown_path
 from archlint.files.gitignore import Rules
 from archlint.files.inventory import is_excluded_part, part_id
@@ -23,8 +23,8 @@ _AUDIT_ADVICE = "check it with `archlint check` without `--new-since`"
 _FILTER_ADVICE = f"move what isn't secret to a file without a filter, or {_AUDIT_ADVICE}"
 
 
-def verdicts_without_old_state(
-    revision: Revision, base_sides: Sequence[CheckedRevision], verdicts: Mapping[str, FileVerdict]
+def verdicts_without_history(
+    revision: Revision, base_snapshots: Sequence[RevisionSnapshot], verdicts: Mapping[str, FileVerdict]
 ) -> Iterator[tuple[str, FileVerdict]]:
     """Yield the path and "not checked" for each deployment file that has no base version in git.
 
@@ -37,27 +37,30 @@ def verdicts_without_old_state(
                 path, f"git stores it through the '{name}' filter, so it can't be compared", _FILTER_ADVICE
             )
     for path in revision.moved_submodules:
-        if _may_deploy(path, revision, base_sides):
+        if _may_deploy(path, revision, base_snapshots):
             yield path, moved_submodule_verdict(path)
     # An ignored file may be generated from any changed file, unless the change only edits documentation.
     if not revision.changed or not all(path.endswith(word_list("ending of a document")) for path in revision.changed):
-        for path in _ignored_files(revision, base_sides):
+        for path in _ignored_files(revision, base_snapshots):
             if not _is_private_input(path):
                 yield _unchecked_verdict(
                     path, "git ignores it, so it can't be compared", f"commit it, or {_AUDIT_ADVICE}"
                 )
 
 
-def notes_on_private_inputs(revision: Revision, base_sides: Iterable[CheckedRevision]) -> Iterator[str]:
+def notes_on_private_inputs(revision: Revision, base_snapshots: Iterable[RevisionSnapshot]) -> Iterator[str]:
     """Yield a note for each variable or secret file that is read, but that git ignores."""
-    for path in filter(_is_private_input, _ignored_files(revision, base_sides)):
+    for path in filter(_is_private_input, _ignored_files(revision, base_snapshots)):
         yield f"git ignores {shown_path(path)}, so changes to it aren't detected"
 
 
-def _ignored_files(revision: Revision, base_sides: Iterable[CheckedRevision]) -> list[str]:
+def _ignored_files(revision: Revision, base_snapshots: Iterable[RevisionSnapshot]) -> list[str]:
     """Return the files that the base revision had to read from today's disk, because git does not have them."""
     drawn = {
-        os.path.realpath(path) for side in base_sides for draft in side.drafts.values() for path in draft.drawn_from
+        os.path.realpath(path)
+        for snapshot in base_snapshots
+        for draft in snapshot.drafts.values()
+        for path in draft.drawn_from
     }
     # Leave out installed Terraform modules: their version identifies them.
     return sorted(path for path in drawn if revision.lacks(path) and ".terraform" not in Path(path).parts)
@@ -68,7 +71,7 @@ def _is_private_input(path: str) -> bool:
     return path.endswith(".tfvars") or holds_secrets(path)
 
 
-def mark_uncompared(
+def mark_unchecked_findings(
     report: Report, summary: ChangeSummary, verdicts: Iterable[FileVerdict]
 ) -> tuple[Report, ChangeSummary]:
     """Return the report and summary in which no finding in a file without a base version is old, revealed or fixed."""
@@ -94,11 +97,11 @@ def without_excluded_files(verdicts: Iterable[FileVerdict], exclude: Sequence[Ru
     return tuple(verdict for verdict in verdicts if verdict.has_old_state or not is_excluded(verdict))
 
 
-def _may_deploy(path: str, revision: Revision, base_sides: Iterable[CheckedRevision]) -> bool:
+def _may_deploy(path: str, revision: Revision, base_snapshots: Iterable[RevisionSnapshot]) -> bool:
     """Return whether a missing path may hold deployment files: it is in a searched folder, or a part is unread."""
     if purpose_of(revision.from_root(path)) in ("examples", "tests", "development"):
         return False
-    inventories = [side.report.inventory for side in base_sides if side.report.inventory]
+    inventories = [snapshot.report.inventory for snapshot in base_snapshots if snapshot.report.inventory]
     is_searched = any(Path(path).is_relative_to(folder) for inventory in inventories for folder in inventory.searched)
     return is_searched or any(inventory.of("unread") for inventory in inventories)
 

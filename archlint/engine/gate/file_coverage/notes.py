@@ -38,8 +38,8 @@ def gate_notes(context: GateContext[Revision], report: Report, policy: Sequence[
         yield f"{names} changed since {revision.name}, but the base version still decides what is suppressed"
     yield from _changed_technologies(revision, request)
     if request.stand_in is None:
-        for old in vanished_manifests(context, report):
-            yield f"{old.name} was checked at {revision.name} but is no longer checked"
+        for base in vanished_manifests(context, report):
+            yield f"{base.name} was checked at {revision.name} but is no longer checked"
 
 
 def changed_policy(context: GateContext[Revision]) -> list[str]:
@@ -85,16 +85,16 @@ def vanished_manifests(context: GateContext[Revision], report: Report) -> Iterat
     request = context.request
     names = {source.name for source in context.sources} | request.others.replaced
     described = report.scope.named or report.scope.systems
-    for old in old_manifests(context.revision, request.places, request.exclude, (), below_places=True):
-        if old.name not in names and system_name_in(load(old.content, old.name).document.data) not in described:
-            yield old
+    for base in old_manifests(context.revision, request.places, request.exclude, (), below_places=True):
+        if base.name not in names and system_name_in(load(base.content, base.name).document.data) not in described:
+            yield base
 
 
-def _changed_configuration_files(now: Configuration, before: Configuration) -> Iterator[str]:
+def _changed_configuration_files(now: Configuration, base: Configuration) -> Iterator[str]:
     """Yield the paths of the configuration files whose settings differ, or that only one revision has."""
     head_settings = {file.path: file.data for file in now.files}
-    base_settings = {file.path: file.data for file in before.files}
-    plugin_paths = {file.path for file in (*now.files, *before.files) if file.plugin}
+    base_settings = {file.path: file.data for file in base.files}
+    plugin_paths = {file.path for file in (*now.files, *base.files) if file.plugin}
     for path in head_settings | base_settings:
         is_in_both = path in head_settings and path in base_settings
         # A plugin's file is added or removed by an `extend` line, and the file with that line is reported instead.
@@ -118,7 +118,7 @@ def existing_notes(report: Report, change: RevisionPair) -> frozenset[Note]:
 
     A note counts as the same even if its line, its count, its file or the name of its component has changed.
     """
-    before = change.before.report
+    before = change.base.report
     base_notes = (*before.note_records, *before.source_error_records)
     old = set(map(_identity_in_file, base_notes))
     new = set(map(_identity_in_file, report.note_records))

@@ -18,7 +18,7 @@ from archlint.production.findings import key_and_file
 from archlint.records import replace
 
 
-def undecided_files(
+def partly_checked_files(
     comparisons: Iterable[EnvironmentResult], verdicts: Mapping[str, FileVerdict], exclude: Sequence[Rules]
 ) -> dict[str, FileVerdict]:
     """Return "not checked", by path, for each compared file on which a check has no verdict.
@@ -27,7 +27,7 @@ def undecided_files(
     """
     undecided: dict[str, FileVerdict] = {}
     for comparison in comparisons:
-        for unchecked in doubts_of(comparison):
+        for unchecked in unchecked_in(comparison):
             if any(is_excluded_part(part, exclude) for part in unchecked.parts):
                 continue
             source_path = os.path.realpath(unchecked.file)
@@ -52,7 +52,7 @@ def _ignores_for(finding: ReportedFinding) -> tuple[NeededIgnore]:
     return (NeededIgnore((finding.selector,), subject=subject_name(finding)),)
 
 
-def doubts_of(comparison: EnvironmentResult) -> Iterator[FileVerdict]:
+def unchecked_in(comparison: EnvironmentResult) -> Iterator[FileVerdict]:
     """Yield "not checked" for each value on which a check has no verdict, with the file that sets it."""
     yield from _lost_verdicts(comparison.summary.no_longer_judged)
     yield from _unknown_values(comparison.head_report)
@@ -103,7 +103,7 @@ def _changes_of_undecided_resources(comparison: EnvironmentResult) -> Iterator[F
     doubted = [finding for finding in report.unsuppressed if finding.is_doubted and finding.code in codes]
     if not doubted:
         return
-    for draft in comparison.after.drafts.values():
+    for draft in comparison.head.drafts.values():
         guesses = draft.production.guesses()
         for finding in doubted:
             if finding.address and guesses.get(finding.address) is Guess.UNDECIDED:

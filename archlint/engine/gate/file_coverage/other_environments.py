@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterable
 
 from archlint.engine.findings.results import FileVerdict
-from archlint.engine.gate.edits.lines import ChangedFile, without_comment
+from archlint.engine.gate.diff.lines import ChangedFile, without_comment
 from archlint.files.inventory import Contents
 from archlint.files.revision import Revision
 from archlint.importers.selection.environments import PRODUCTION, EnvironmentLabel, read_path
@@ -19,21 +19,21 @@ _ADVICE = "if production should use it, rename it so that its path doesn't name 
 class OtherEnvironments:
     """Finds new references from production to other environments. `old` and `new` are production's inventories."""
 
-    def __init__(self, revision: Revision, old: Contents, new: Contents) -> None:
+    def __init__(self, revision: Revision, base: Contents, head: Contents) -> None:
         self._revision = revision
-        self._is_production = new.is_production
-        self._newly_read = set(new.inputs) - set(old.inputs) if old.inputs else set()
+        self._is_production = head.is_production
+        self._newly_read = set(head.inputs) - set(base.inputs) if base.inputs else set()
 
     def verdict(self, compared: FileVerdict, file: ChangedFile) -> FileVerdict | None:
         """Return "not checked" if a written line newly points production to another environment's path; else None."""
-        if not self._is_production or not file.old:
+        if not self._is_production or not file.base:
             return None
-        old_paths = set(_paths_in(file.old))
-        for line, old_lines in file.replaced.items():
-            replaced = _paths_in(file.old[number - 1] for number in old_lines)
-            for name in _paths_in([file.new[line - 1]]):
+        base_paths = set(_paths_in(file.base))
+        for line, base_lines in file.replaced.items():
+            replaced = _paths_in(file.base[number - 1] for number in base_lines)
+            for name in _paths_in([file.head[line - 1]]):
                 label = _other_environment(name)
-                if label is None or name in old_paths:
+                if label is None or name in base_paths:
                     continue
                 # A file may deploy several environments. This line is for production if it was, or if that reads it.
                 if any(_is_production_counterpart(name, other) for other in replaced) or self._is_newly_read(name):
@@ -59,7 +59,7 @@ def _other_environment(name: str) -> EnvironmentLabel | None:
     return label if label and label.is_usual and label.is_certain and label.kind != PRODUCTION else None
 
 
-def _is_production_counterpart(name: str, old_name: str) -> bool:
+def _is_production_counterpart(name: str, base_name: str) -> bool:
     """Return whether the old path is the same as the new one, except that it names production."""
-    old = read_path(old_name)
-    return old.label is not None and old.label.kind == PRODUCTION and old.rest == read_path(name).rest
+    base = read_path(base_name)
+    return base.label is not None and base.label.kind == PRODUCTION and base.rest == read_path(name).rest

@@ -17,20 +17,20 @@ if TYPE_CHECKING:
 def overridden_lease_notes(pairs: Iterable[SystemPair]) -> Iterator[Note]:
     """Yield a note for each declared `lease` whose counterpart in the deployment files is edited, added or removed."""
     for pair in pairs:
-        if pair.old_draft is None or pair.new_draft is None:
+        if pair.base_draft is None or pair.head_draft is None:
             continue
-        old_leases = {
-            tuple(map(pair.renamed, _consumer_key(pair.old_draft, path))): lease
-            for path, lease in _leases_in_files(pair.old_draft)
+        base_leases = {
+            tuple(map(pair.renamed, _consumer_key(pair.base_draft, path))): lease
+            for path, lease in _leases_in_files(pair.base_draft)
         }
-        equal_copies = {copy.path for copy in pair.new_draft.layers.copies if copy.is_same}
-        for path, lease in _leases_in_files(pair.new_draft):
-            old_lease = old_leases.get(_consumer_key(pair.new_draft, path), lease)
-            if old_lease == lease or not _declares_lease(pair.new_draft, path):
+        equal_copies = {copy.path for copy in pair.head_draft.layers.copies if copy.is_same}
+        for path, lease in _leases_in_files(pair.head_draft):
+            base_lease = base_leases.get(_consumer_key(pair.head_draft, path), lease)
+            if base_lease == lease or not _declares_lease(pair.head_draft, path):
                 continue
             manifest_agrees_with_files = (*path, "lease") in equal_copies
             if not manifest_agrees_with_files:
-                yield _note(pair.new_draft, path, old_lease, lease)
+                yield _note(pair.head_draft, path, base_lease, lease)
 
 
 def _leases_in_files(draft: JoinedManifest) -> Iterator[tuple[Path, str]]:
@@ -50,12 +50,12 @@ def _declares_lease(draft: JoinedManifest, path: Path) -> bool:
     return "lease" in value_at(draft.document.data, path) and (*path, "lease") not in draft.layers.drafted
 
 
-def _note(draft: JoinedManifest, path: Path, old_lease: str, lease: str) -> Note:
+def _note(draft: JoinedManifest, path: Path, base_lease: str, lease: str) -> Note:
     consumer = value_at(draft.document.data, path)
     origin = draft.imported.finished.origin((*draft.layers.declared_links[path], "lease"))
     assert origin is not None
     message = (
-        f"the lease on '{consumer['from']}' changed from {old_lease} to {lease}, but '{path[1]}' was checked with "
+        f"the lease on '{consumer['from']}' changed from {base_lease} to {lease}, but '{path[1]}' was checked with "
         f"`lease: {consumer['lease']}` from {draft.manifest.name}. Remove that unless '{path[1]}' extends its lease"
     )
     return Note(message, origin.file.name, line=origin.place.line)

@@ -7,7 +7,7 @@ from collections.abc import Collection
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import FileVerdict, Report
-from archlint.engine.gate.loading.sides import CheckedRevision
+from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.files.discovery import is_manifest, shown_path
 from archlint.files.live_manifests import is_live
@@ -23,7 +23,7 @@ _ADVICE = "add their folders with `git sparse-checkout add`"
 
 
 def account_for_partial_clone(
-    report: Report, files: tuple[FileVerdict, ...], base: CheckedRevision, revision: Revision
+    report: Report, files: tuple[FileVerdict, ...], base: RevisionSnapshot, revision: Revision
 ) -> tuple[Report, tuple[FileVerdict, ...]]:
     """Return the report and the verdicts in which a changed file is "not checked" if its users may be missing.
 

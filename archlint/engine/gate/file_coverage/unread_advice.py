@@ -13,20 +13,20 @@ from archlint.files.live_manifests import has_from_none, is_live
 from archlint.files.paths import relative_path
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.loading.sides import CheckedRevision
+    from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
     from archlint.engine.request import Request
     from archlint.files.discovery import Source
 
 
 def unread_verdicts(
-    unread: Mapping[str, Sequence[Source]], after: CheckedRevision, request: Request
+    unread: Mapping[str, Sequence[Source]], head: RevisionSnapshot, request: Request
 ) -> Iterator[FileVerdict]:
     """Yield a verdict for each unread file. `unread` maps its path to the manifests that should cover it."""
     manifests = {owner for owners in unread.values() for owner in owners}
     with_from = set(filter(is_live, manifests))
     with_from_none = set(filter(has_from_none, manifests))
     to_exclude = [path for path, owners in unread.items() if not owners or with_from.intersection(owners)]
-    how_to_exclude = exclude_advice(to_exclude, _inputs(after), request) if to_exclude else {}
+    how_to_exclude = exclude_advice(to_exclude, _inputs(head), request) if to_exclude else {}
     for path, owners in unread.items():
         if path in how_to_exclude:
             reason, how_to_read = _why_not_named(path, [owner for owner in owners if owner in with_from], request)
@@ -42,10 +42,10 @@ def unread_verdicts(
         yield FileVerdict(shown_path(path), "not-judged", reason, advice)
 
 
-def _inputs(side: CheckedRevision) -> set[str]:
+def _inputs(snapshot: RevisionSnapshot) -> set[str]:
     """Return the real paths of the manifests and deployment files that a side reads."""
-    paths = {source.name for source in side.sources} | set(side.inventory.inputs)
-    for draft in side.drafts.values():
+    paths = {source.name for source in snapshot.sources} | set(snapshot.inventory.inputs)
+    for draft in snapshot.drafts.values():
         paths.update(draft.drawn_from)
     return set(map(os.path.realpath, paths))
 

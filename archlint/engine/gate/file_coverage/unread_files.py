@@ -17,7 +17,7 @@ from archlint.files.gitignore import TrackedExclusion
 from archlint.files.live_manifests import has_from_none
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.edits.lines import ChangedFile
+    from archlint.engine.gate.diff.lines import ChangedFile
     from archlint.engine.request import Request
     from archlint.files.discovery import Source
     from archlint.files.revision import Revision
@@ -73,18 +73,18 @@ def unread_files(
 
 def changes_only_image_tags(file: ChangedFile) -> bool:
     """Return whether each edited line only names another version of the same image."""
-    if len(file.old) != len(file.new) or file.old == file.new:
+    if len(file.base) != len(file.head) or file.base == file.head:
         return False
-    for index, (old, new) in enumerate(zip(file.old, file.new, strict=True)):
-        if old == new:
+    for index, (base, head) in enumerate(zip(file.base, file.head, strict=True)):
+        if base == head:
             continue
         # A bare `tag` may also be the version of a chart or module, so see whether `image` or `ref:` is nearer.
-        context = "".join(file.new[max(index - _IMAGE_BLOCK_LINES, 0) : index + 1]).lower()
-        is_image = context.rfind("image") > context.rfind("ref:") or "newTag" in new
+        context = "".join(file.head[max(index - _IMAGE_BLOCK_LINES, 0) : index + 1]).lower()
+        is_image = context.rfind("image") > context.rfind("ref:") or "newTag" in head
         if not is_image:
             return False
         # Group 1 of each pattern is the matched text without its version.
-        is_equal_without_version = any(tag.sub(r"\1", old) == tag.sub(r"\1", new) for tag in _IMAGE_TAGS)
+        is_equal_without_version = any(tag.sub(r"\1", base) == tag.sub(r"\1", head) for tag in _IMAGE_TAGS)
         if not is_equal_without_version:
             return False
     return True
@@ -119,7 +119,7 @@ def _owners(folder: str, manifests: Sequence[Source]) -> list[Source]:
 
 def _is_edited_manifest(path: str, revision: Revision) -> bool:
     """Return whether a search would find the manifest, and the change edits more than its comments."""
-    from archlint.engine.gate.edits.comments import changes_only_comments
+    from archlint.engine.gate.diff.comments import changes_only_comments
 
     return is_discovered(revision.from_root(path)) and not changes_only_comments(path, revision)
 
@@ -131,13 +131,13 @@ def _changes_production(path: str, revision: Revision, request: Request) -> bool
     name = revision.from_root(path)
     if not (forms := forms_by_name(name)):
         return False
-    from archlint.engine.gate.edits.lines import ChangedFile
+    from archlint.engine.gate.diff.lines import ChangedFile
 
     file = ChangedFile(path, revision)
-    texts = "\n".join(file.old), "\n".join(file.new)
+    texts = "\n".join(file.base), "\n".join(file.head)
     if not any(form.has_own_file(name, text) for form in forms for text in texts):
         return False
-    return settings_in(file.old, name) != settings_in(file.new, name) and is_of_production(path, revision, request)
+    return settings_in(file.base, name) != settings_in(file.head, name) and is_of_production(path, revision, request)
 
 
 def settings_in(lines: Iterable[str], name: str) -> list[str]:

@@ -40,11 +40,11 @@ class UnusedFiles:
     """
 
     def __init__(
-        self, revision: Revision, old: Contents, new: Contents, roles: Sequence[StatedRole], *, is_chosen: bool
+        self, revision: Revision, base: Contents, head: Contents, roles: Sequence[StatedRole], *, is_chosen: bool
     ) -> None:
         self._revision = revision
-        self._old = old
-        self._new = new
+        self._old = base
+        self._new = head
         self._roles = roles
         self._is_chosen_by_user = is_chosen
 

@@ -9,33 +9,33 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.fingerprint import replace_names, route_steps
 from archlint.engine.findings.priority import can_spread, has_known_harm
 from archlint.engine.findings.results import ReportedFinding
-from archlint.engine.gate.loading.sides import CheckedRevision
-from archlint.engine.gate.matching.pairing import Pairing
-from archlint.engine.gate.matching.risks import (
-    Risk,
+from archlint.engine.gate.matching.finding_keys import (
+    FindingKey,
     has_less_exposure,
     is_same_outage,
     is_same_risk_of_host,
     is_worse_for_gate,
+    key_of,
     may_be_of_host,
-    risk_of,
     without_name_of_domain,
 )
+from archlint.engine.gate.matching.pairing import ElementPairing
 from archlint.engine.gate.matching.systems import SystemPair
+from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
 from archlint.plugin import WARNING, Trait
 from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
     from archlint.engine.gate.matching.spreads import Spreads
-    from archlint.engine.gate.matching.takeovers import Place
+    from archlint.engine.gate.matching.successors import Place
     from archlint.engine.gate.spread.newly_affected import Affected
 
-_Risks = list[tuple[Risk, ReportedFinding]]
-_IDENTITIES: tuple[Callable[[Risk], Hashable], ...] = (
+_Risks = list[tuple[FindingKey, ReportedFinding]]
+_IDENTITIES: tuple[Callable[[FindingKey], Hashable], ...] = (
     lambda risk: risk,
     # The field is only where a finding stands: `replicas` becomes `replicas.min`.
-    lambda risk: (risk.system, risk.rule, risk.thing, risk.key),
+    lambda risk: (risk.system, risk.rule, risk.subject, risk.key),
     # A zone or host gets another name, or a component moves from one to another.
     without_name_of_domain,
 )
@@ -48,24 +48,24 @@ _PREFERENCES: tuple[Callable[[ReportedFinding, ReportedFinding], bool], ...] = (
 """Among several findings of one risk, match first those that are unchanged, and last those that got worse."""
 
 
-class Matching:
+class FindingMatches:
     """The matches between the findings of two revisions. Suppressed and subsumed findings are matched too.
 
     `old` has the old finding by the fingerprint of the new one. `gone` are the old findings without a match.
     """
 
-    def __init__(self, before: CheckedRevision, after: CheckedRevision, pairing: Pairing | None = None) -> None:
-        self._before = before
-        self._after = after
-        self.pairing = pairing or Pairing(before, after)
+    def __init__(self, base: RevisionSnapshot, head: RevisionSnapshot, pairing: ElementPairing | None = None) -> None:
+        self._before = base
+        self._after = head
+        self.pairing = pairing or ElementPairing(base, head)
         self._pair_between = cache(partial(SystemPair, self.pairing))
-        self.old: dict[str, ReportedFinding] = {}
-        base_findings = before.report.with_subsumed
-        base_risks = [(risk_of(finding, self.pair_of(finding)), finding) for finding in base_findings]
+        self.base_finding_of: dict[str, ReportedFinding] = {}
+        base_findings = base.report.with_subsumed
+        base_risks = [(key_of(finding, self.pair_of(finding)), finding) for finding in base_findings]
         self._unmatched = {id(finding): (risk, finding) for risk, finding in base_risks}
         self._moved: set[int] = set()
         self._predecessors: dict[str, list[ReportedFinding]] = {}
-        head_risks = [(risk_of(finding), finding) for finding in after.report.with_subsumed]
+        head_risks = [(key_of(finding), finding) for finding in head.report.with_subsumed]
 
         # Start with exact matches. The later steps allow for renames, shared hosts, moved work and traffic switches.
         for identity in _IDENTITIES:
@@ -77,81 +77,81 @@ class Matching:
             self._match_moved_work(base_risks, head_risks)
         self._match_split_sends(base_risks, head_risks)
         if self.pairing.moves_traffic:
-            self._match_standbys(base_findings, after.report.with_subsumed)
-        self.gone = [finding for finding in before.report.findings if self.is_gone(finding)]
+            self._match_standbys(base_findings, head.report.with_subsumed)
+        self.unmatched_base = [finding for finding in base.report.findings if self.is_gone(finding)]
 
-    def _match(self, head_risks: _Risks, identity: Callable[[Risk], Hashable]) -> None:
+    def _match(self, head_risks: _Risks, identity: Callable[[FindingKey], Hashable]) -> None:
         """Match the unmatched findings of both sides that have the same `identity`, one to one."""
         candidates: dict[Hashable, list[ReportedFinding]] = {}
-        for risk, before in self._unmatched.values():
-            candidates.setdefault(identity(risk), []).append(before)
+        for risk, base in self._unmatched.values():
+            candidates.setdefault(identity(risk), []).append(base)
         # The preferences go from strict to loose: unchanged findings pair first, and those that got worse last.
         for fits in _PREFERENCES:
             for risk, finding in head_risks:
-                if finding.fingerprint in self.old:
+                if finding.fingerprint in self.base_finding_of:
                     continue
-                unmatched = (before for before in candidates.get(identity(risk), ()) if id(before) in self._unmatched)
-                if match := next((before for before in unmatched if fits(finding, before)), None):
-                    self.old[finding.fingerprint] = match
+                unmatched = (base for base in candidates.get(identity(risk), ()) if id(base) in self._unmatched)
+                if match := next((base for base in unmatched if fits(finding, base)), None):
+                    self.base_finding_of[finding.fingerprint] = match
                     del self._unmatched[id(match)]
 
-    def _without_changed_names(self, risk: Risk) -> Risk:
+    def _without_changed_names(self, risk: FindingKey) -> FindingKey:
         """Return the risk without its field and with renamed parts masked, so that it is equal across a rename."""
         return replace(risk, key=self.pairing.without_changed_names(risk.key), field=())
 
     def _match_hosts(self, head_findings: list[ReportedFinding]) -> None:
         """Match the remaining findings on a host or provider, even if another check or component now reports them."""
-        for risk, before in list(self._unmatched.values()):
-            if not may_be_of_host(before):
+        for risk, base in list(self._unmatched.values()):
+            if not may_be_of_host(base):
                 continue
             unmatched = (
                 finding
                 for finding in head_findings
-                if finding.system == risk.system and finding.fingerprint not in self.old
+                if finding.system == risk.system and finding.fingerprint not in self.base_finding_of
             )
             pair = self.pair(risk.system)
             for finding in unmatched:
-                if is_same_outage(finding, before, pair) or is_same_risk_of_host(finding, before, pair):
-                    self.old[finding.fingerprint] = before
-                    del self._unmatched[id(before)]
+                if is_same_outage(finding, base, pair) or is_same_risk_of_host(finding, base, pair):
+                    self.base_finding_of[finding.fingerprint] = base
+                    del self._unmatched[id(base)]
                     break
 
     def _match_moved_work(self, base_risks: _Risks, head_risks: _Risks) -> None:
         """Match the findings on a moved link or replaced component with those on its successor, even many to one."""
-        from archlint.engine.gate.matching.takeovers import Takeovers
+        from archlint.engine.gate.matching.successors import Successors
 
-        takeovers = Takeovers(self.pairing)
+        successors = Successors(self.pairing)
         # A finding's key may name the old or the new component, so keys are compared with those names masked.
-        masks = dict.fromkeys(takeovers.names, "*")
+        masks = dict.fromkeys(successors.names, "*")
 
-        def identity(risk: Risk, place: Place) -> Hashable:
+        def identity(risk: FindingKey, place: Place) -> Hashable:
             return place, risk.rule, replace_names(self._without_changed_names(risk).key, masks)
 
         head_findings: dict[Hashable, list[ReportedFinding]] = {}
         for risk, finding in head_risks:
-            head_findings.setdefault(identity(risk, (risk.system, risk.thing)), []).append(finding)
+            head_findings.setdefault(identity(risk, (risk.system, risk.subject)), []).append(finding)
 
-        def successors_of(risk: Risk, base_finding: ReportedFinding) -> list[ReportedFinding]:
-            successor = takeovers.successor_of(risk.system, risk.thing)
+        def successors_of(risk: FindingKey, base_finding: ReportedFinding) -> list[ReportedFinding]:
+            successor = successors.full_successor_of(risk.system, risk.subject)
             findings = head_findings.get(identity(risk, successor), []) if successor else []
             if findings or not self.is_gone(base_finding):
                 return findings
             # If the work is split, the finding only carries over when exactly one of the new parts has it.
-            places = takeovers.heirs_of(risk.system, risk.thing)
+            places = successors.partial_successors_of(risk.system, risk.subject)
             findings = [finding for place in places for finding in head_findings.get(identity(risk, place), ())]
             return findings if len(findings) == 1 else []
 
         inherited: dict[str, tuple[ReportedFinding, list[ReportedFinding]]] = {}
-        for risk, before in base_risks:
-            for finding in successors_of(risk, before):
+        for risk, base in base_risks:
+            for finding in successors_of(risk, base):
                 _, predecessors = inherited.setdefault(finding.fingerprint, (finding, []))
-                predecessors.append(before)
+                predecessors.append(base)
         for finding, predecessors in inherited.values():
             self._inherit(finding, predecessors)
 
     def _match_split_sends(self, base_risks: _Risks, head_risks: _Risks) -> None:
         """Match the findings on calls or publishes to one target that the change splits or merges."""
-        unmatched = [risk for risk, finding in head_risks if finding.fingerprint not in self.old]
+        unmatched = [risk for risk, finding in head_risks if finding.fingerprint not in self.base_finding_of]
         unmatched += (risk for risk, _ in self._unmatched.values())
         unmatched_rules = {risk.rule for risk in unmatched}
         # A split or merge needs a second send to one target, such as `calls[db#2]`, in either revision.
@@ -174,30 +174,28 @@ class Matching:
         for finding in head_findings:
             if predecessors := own_predecessors(finding, base_findings, self.pairing):
                 self._inherit(finding, predecessors)
-        for before in base_findings:
-            if is_on_standby(before, self.pairing):
-                self._unmatched.pop(id(before), None)
+        for base in base_findings:
+            if is_on_standby(base, self.pairing):
+                self._unmatched.pop(id(base), None)
 
     def _inherit(self, finding: ReportedFinding, predecessors: list[ReportedFinding]) -> None:
         """Match a head finding with one of the base findings whose risk it takes over, and mark those as moved.
 
         Prefer the first that was at least as bad. Failing that, keep the existing match, or take the last predecessor.
         """
-        for before in predecessors:
-            self._unmatched.pop(id(before), None)
-            self._moved.add(id(before))
-        direct_match = self.old.get(finding.fingerprint)
+        for base in predecessors:
+            self._unmatched.pop(id(base), None)
+            self._moved.add(id(base))
+        direct_match = self.base_finding_of.get(finding.fingerprint)
         candidates = [*predecessors, direct_match] if direct_match else predecessors
-        as_bad = [before for before in candidates if not is_worse_for_gate(finding, before)]
-        self._predecessors[finding.fingerprint] = [
-            before for before in candidates if before.severity >= finding.severity
-        ]
-        self.old[finding.fingerprint] = as_bad[0] if as_bad else candidates[-1]
+        as_bad = [base for base in candidates if not is_worse_for_gate(finding, base)]
+        self._predecessors[finding.fingerprint] = [base for base in candidates if base.severity >= finding.severity]
+        self.base_finding_of[finding.fingerprint] = as_bad[0] if as_bad else candidates[-1]
 
     def existed_before(self, finding: ReportedFinding) -> bool:
         """Return whether the base revision has the finding, and it is no worse now."""
-        before = self.old.get(finding.fingerprint)
-        return before is not None and not is_worse_for_gate(finding, before) and not self.has_blocking_new_harm(finding)
+        base = self.base_finding_of.get(finding.fingerprint)
+        return base is not None and not is_worse_for_gate(finding, base) and not self.has_blocking_new_harm(finding)
 
     def has_blocking_new_harm(self, finding: ReportedFinding) -> bool:
         """Return whether an existing finding does new harm that blocks, whatever its severity and exposure are."""
@@ -206,12 +204,12 @@ class Matching:
     def has_newly_known_harm(self, finding: ReportedFinding) -> bool:
         """Return whether the harm is known for this component, but was only assumed for the one it replaces."""
         matches = self._matches_of(finding) if has_known_harm(finding) else ()
-        is_successor = all(old.subject != finding.subject for old in matches)
-        return bool(matches) and is_successor and all(Trait.ASSUMED_HARM in old.traits for old in matches)
+        is_successor = all(base.subject != finding.subject for base in matches)
+        return bool(matches) and is_successor and all(Trait.ASSUMED_HARM in base.traits for base in matches)
 
     def newly_affected(self, finding: ReportedFinding) -> tuple[Affected, ...]:
         """Return the flows and the harmful writes that a matched finding affects only in the head revision."""
-        if finding.fingerprint not in self.old or finding.severity < WARNING or self._spreads is None:
+        if finding.fingerprint not in self.base_finding_of or finding.severity < WARNING or self._spreads is None:
             return ()
         return self._spreads.by_fingerprint.get(finding.fingerprint, ())
 
@@ -220,48 +218,51 @@ class Matching:
         affected = set(self.newly_affected(finding))
         return affected.intersection(self._spreads.in_trial(trial, finding)) if affected and self._spreads else set()
 
-    def has_joined_other_outage(self, old: ReportedFinding) -> bool:
+    def has_joined_other_outage(self, base: ReportedFinding) -> bool:
         """Return whether an old finding is gone only because its component moved into another single host or zone."""
-        if Trait.FAILURE_DOMAIN not in old.traits or self._spreads is None:
+        if Trait.FAILURE_DOMAIN not in base.traits or self._spreads is None:
             return False
-        return old.fingerprint in self._spreads.merged_outages
+        return base.fingerprint in self._spreads.merged_outages
 
     @cached_property
     def _spreads(self) -> Spreads | None:
         """Return the analysis of which flows and writes existing findings newly affect, or None if none can."""
-        before = self._before
-        after = self._after
-        if before.has_systems_of(after) and not after.request.is_what_if:
+        base = self._before
+        head = self._after
+        if base.has_systems_of(head) and not head.request.is_what_if:
             return None
-        if not any(can_spread(finding) and finding.fingerprint in self.old for finding in after.report.with_subsumed):
+        if not any(
+            can_spread(finding) and finding.fingerprint in self.base_finding_of for finding in head.report.with_subsumed
+        ):
             return None
-        if not before.analyses.systems or not after.analyses.systems:
+        if not base.analyses.systems or not head.analyses.systems:
             return None
         from archlint.engine.gate.matching.spreads import Spreads
 
-        return Spreads(self.pairing, self._matches_of, self.gone)
+        return Spreads(self.pairing, self._matches_of, self.unmatched_base)
 
     def _matches_of(self, finding: ReportedFinding) -> Sequence[ReportedFinding]:
         """Return the base findings of the same risk. After a merge of components there are several."""
-        before = self.old.get(finding.fingerprint)
-        return self._predecessors.get(finding.fingerprint) or ([before] if before else [])
+        base = self.base_finding_of.get(finding.fingerprint)
+        return self._predecessors.get(finding.fingerprint) or ([base] if base else [])
 
-    def is_gone(self, old: ReportedFinding) -> bool:
+    def is_gone(self, base: ReportedFinding) -> bool:
         """Return whether an old finding has no match in the head revision."""
-        return id(old) in self._unmatched
+        return id(base) in self._unmatched
 
-    def has_moved(self, old: ReportedFinding) -> bool:
+    def has_moved(self, base: ReportedFinding) -> bool:
         """Return whether an old finding has gone over to a moved link, or to what replaces its component."""
-        return id(old) in self._moved
+        return id(base) in self._moved
 
-    def has_eased(self, old: ReportedFinding) -> bool:
+    def has_eased(self, base: ReportedFinding) -> bool:
         """Return whether the head revision has the old finding with less exposure."""
         head_findings = self._after.report.with_subsumed
         return any(
-            self.old.get(finding.fingerprint) is old and has_less_exposure(finding, old) for finding in head_findings
+            self.base_finding_of.get(finding.fingerprint) is base and has_less_exposure(finding, base)
+            for finding in head_findings
         )
 
-    def old_findings_of(self, system: str, component: str) -> list[ReportedFinding]:
+    def base_findings_of(self, system: str, component: str) -> list[ReportedFinding]:
         """Return the old findings on a component, given the new names of its system and of itself."""
         return self._old_by_component.get((system, component), [])
 
@@ -276,10 +277,10 @@ class Matching:
 
     def pair(self, system: str) -> SystemPair:
         """Return both revisions of the system that has this name in the head."""
-        return self._pair_between(self.pairing.old_name(system), system)
+        return self._pair_between(self.pairing.base_name(system), system)
 
-    def pair_of(self, old: ReportedFinding) -> SystemPair:
+    def pair_of(self, base: ReportedFinding) -> SystemPair:
         """Return the system of a base finding, paired with the system that has its subject now."""
         pairing = self.pairing
-        system = pairing.moved(old.system, route_steps(old.path))[0] if pairing.has_renames else old.system
-        return self._pair_between(old.system, system)
+        system = pairing.moved(base.system, route_steps(base.path))[0] if pairing.has_renames else base.system
+        return self._pair_between(base.system, system)

@@ -10,66 +10,68 @@ from archlint.manifest.field_paths import item_name
 from archlint.records import NamedTuple
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.loading.values import Field
+    from archlint.engine.gate.snapshots.values import FieldValue
 
 
 class PairedItem(NamedTuple):
     """One item on both sides, or on one. Its steps are as routes have them: `db`, `db#2`, or "" without a name."""
 
-    old: Field | None
-    new: Field | None
-    old_step: str
+    base: FieldValue | None
+    head: FieldValue | None
+    base_step: str
     step: str
 
 
-def pair_items(old: Sequence[Field], new: Sequence[Field], renamed: Callable[[str], str]) -> Iterator[PairedItem]:
+def pair_items(
+    base: Sequence[FieldValue], head: Sequence[FieldValue], renamed: Callable[[str], str]
+) -> Iterator[PairedItem]:
     """Yield the head's items with their partners, then the removed items. `renamed` translates a base reference.
 
     Items pair if they have a target or a name in common. Of several, those with the most equal values pair first.
     """
-    old_index_by_new = _partners(old, new, renamed)
+    old_index_by_new = _partners(base, head, renamed)
     # A step is an item's name in a route: `db`, or `db#2` for the second item of that name.
-    old_steps = list(_steps([item_name(item.data) or "" for item in old]))
-    removed = [index for index in range(len(old)) if index not in old_index_by_new.values()]
-    names = [item_name(item.data) or "" for item in new]
+    base_steps = list(_steps([item_name(item.data) or "" for item in base]))
+    removed = [index for index in range(len(base)) if index not in old_index_by_new.values()]
+    names = [item_name(item.data) or "" for item in head]
     # A removed item is numbered after those that stay, so that no two have the same step.
     for index in removed:
-        old_name = item_name(old[index].data)
-        names.append(renamed(old_name) if old_name else "")
+        base_name = item_name(base[index].data)
+        names.append(renamed(base_name) if base_name else "")
     steps = list(_steps(names))
-    for index, item in enumerate(new):
-        old_index = old_index_by_new.get(index)
-        if old_index is None:
-            yield PairedItem(old=None, new=item, old_step="", step=steps[index])
+    for index, item in enumerate(head):
+        base_index = old_index_by_new.get(index)
+        if base_index is None:
+            yield PairedItem(base=None, head=item, base_step="", step=steps[index])
         else:
-            yield PairedItem(old[old_index], item, old_steps[old_index], steps[index])
-    for index, step in zip(removed, steps[len(new) :], strict=True):
-        yield PairedItem(old[index], new=None, old_step=old_steps[index], step=step)
+            yield PairedItem(base[base_index], item, base_steps[base_index], steps[index])
+    for index, step in zip(removed, steps[len(head) :], strict=True):
+        yield PairedItem(base[index], head=None, base_step=base_steps[index], step=step)
 
 
-def _partners(old: Sequence[Field], new: Sequence[Field], renamed: Callable[[str], str]) -> dict[int, int]:
+def _partners(base: Sequence[FieldValue], head: Sequence[FieldValue], renamed: Callable[[str], str]) -> dict[int, int]:
     """Return the index of the base item for each head item that has one."""
     by_name: dict[str, list[int]] = {}
-    for index, item in enumerate(old):
+    for index, item in enumerate(base):
         for name in _names_of(item):
             by_name.setdefault(renamed(name) if _is_link(item) else name, []).append(index)
     candidates = [
-        (-equal_values(old[old_index], item), index, old_index)
-        for index, item in enumerate(new)
+        (-equal_values(base[base_index], item), index, base_index)
+        for index, item in enumerate(head)
         for name in _names_of(item)
-        for old_index in by_name.get(name, ())
+        for base_index in by_name.get(name, ())
     ]
     partners: dict[int, int] = {}
     taken: set[int] = set()
     # Pair greedily. The scores are negated, so the most similar items come first.
-    for _, index, old_index in sorted(candidates):
-        if index not in partners and old_index not in taken:
-            partners[index] = old_index
-            taken.add(old_index)
+    for _, index, base_index in sorted(candidates):
+        if index not in partners and base_index not in taken:
+            partners[index] = base_index
+            taken.add(base_index)
     return partners
 
 
-def _names_of(item: Field) -> list[str]:
+def _names_of(item: FieldValue) -> list[str]:
     """Return the targets of a link, or the name of another item; [""] if it has neither."""
     alternatives = item.inner.get("any_of")
     if alternatives is not None and isinstance(alternatives.data, list):
@@ -77,11 +79,11 @@ def _names_of(item: Field) -> list[str]:
     return [item_name(item.data) or ""]
 
 
-def _is_link(item: Field) -> bool:
+def _is_link(item: FieldValue) -> bool:
     return not item.inner.keys().isdisjoint(("to", "from", "on", "any_of"))
 
 
-def equal_values(old: Field, new: Field) -> float:
+def equal_values(old: FieldValue, new: FieldValue) -> float:
     """Return how many values two items share, plus a fraction for their shared keys as a tie-breaker."""
     before = {keys: leaf.value for keys, leaf in old.leaves()}
     after = {keys: leaf.value for keys, leaf in new.leaves()}

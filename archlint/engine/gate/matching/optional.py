@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterator
 
-from archlint.engine.gate.loading.values import Field, field_at
-from archlint.engine.gate.matching.parts import CALLING_KEYS, Located, SystemPart, references_in
+from archlint.engine.gate.matching.elements import CALLING_KEYS, ElementId, Located, references_in
+from archlint.engine.gate.snapshots.values import FieldValue, field_at
 from archlint.manifest.models import EDGE_KEYS
 
 
-def is_optional(link: Field) -> bool:
+def is_optional(link: FieldValue) -> bool:
     """Return whether a call or dependency has `required: false`, directly or from `defaults`."""
     required = link.inner.get("required")
     return required is not None and required.value is False
@@ -19,23 +19,23 @@ class Callers:
     """The callers of each component in one revision. A flow counts as a caller of its entry and its networks."""
 
     def __init__(self, parts: Located) -> None:
-        self._links: dict[SystemPart, list[tuple[SystemPart, Field]]] = {}
-        for caller, (version, path) in parts.items():
-            field = field_at(version, path)
+        self._links: dict[ElementId, list[tuple[ElementId, FieldValue]]] = {}
+        for caller, (snapshot, path) in parts.items():
+            field = field_at(snapshot, path)
             links = (field,) if caller.namespace == "flows" else _links_in(field)
             for link in links:
                 for target in _targets_of(link):
                     self._links.setdefault(target, []).append((caller, link))
 
-    def links_to(self, part: SystemPart) -> list[tuple[SystemPart, Field]]:
+    def links_to(self, part: ElementId) -> list[tuple[ElementId, FieldValue]]:
         """Return each link to a component, with its caller."""
         return self._links.get(part, [])
 
-    def requiring(self, part: SystemPart) -> set[SystemPart]:
+    def requiring(self, part: ElementId) -> set[ElementId]:
         """Return the callers with a required link to a component."""
         return {caller for caller, link in self.links_to(part) if not is_optional(link)}
 
-    def is_optional(self, part: SystemPart, through: Container[SystemPart]) -> bool:
+    def is_optional(self, part: ElementId, through: Container[ElementId]) -> bool:
         """Return whether every path to a component has an optional link. Only callers in `through` are followed."""
         # Walk up the required links. Reaching a part that has no callers, or isn't in `through`, shows a required path.
         seen = {part}
@@ -50,7 +50,7 @@ class Callers:
         return any(is_optional(link) for current in seen for _, link in self.links_to(current))
 
 
-def _links_in(holder: Field) -> Iterator[Field]:
+def _links_in(holder: FieldValue) -> Iterator[FieldValue]:
     for key, field in holder.inner.items():
         if key in EDGE_KEYS:
             yield from field.items
@@ -59,9 +59,9 @@ def _links_in(holder: Field) -> Iterator[Field]:
                 yield from _links_in(operation)
 
 
-def _targets_of(link: Field) -> Iterator[SystemPart]:
+def _targets_of(link: FieldValue) -> Iterator[ElementId]:
     """Yield the components that a link or flow uses. Using a topic also uses its broker."""
-    for key, target in references_in(link.data, link.version):
+    for key, target in references_in(link.data, link.snapshot):
         if key in CALLING_KEYS:
             yield target
             if target.broker:

@@ -14,42 +14,42 @@ from archlint.system.elements import Send
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
-    from archlint.engine.gate.loading.sides import CheckedRevision
-    from archlint.engine.gate.matching.pairing import Pairing
-    from archlint.engine.gate.matching.risks import Risk
+    from archlint.engine.gate.matching.finding_keys import FindingKey
+    from archlint.engine.gate.matching.pairing import ElementPairing
+    from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
 
-_Risks = Iterable[tuple["Risk", "ReportedFinding"]]
+_Risks = Iterable[tuple["FindingKey", "ReportedFinding"]]
 
 
 def redistributed(
-    pairing: Pairing, base_risks: _Risks, head_risks: _Risks
+    pairing: ElementPairing, base_risks: _Risks, head_risks: _Risks
 ) -> Iterator[tuple[ReportedFinding, list[ReportedFinding]]]:
     """Yield each finding on a split or merged call or publish with its base findings, unless its traffic grows."""
-    old_groups = _by_risk_and_target(pairing.before, base_risks)
-    for key, group in _by_risk_and_target(pairing.after, head_risks).items():
-        old_group = old_groups.get(key)
-        if not old_group or len(old_group) == len(group):
+    base_groups = _by_risk_and_target(pairing.base, base_risks)
+    for key, group in _by_risk_and_target(pairing.head, head_risks).items():
+        base_group = base_groups.get(key)
+        if not base_group or len(base_group) == len(group):
             continue
-        old_total, total = comparable_totals(amounts_of(old_group), amounts_of(group))
+        base_total, total = comparable_totals(amounts_of(base_group), amounts_of(group))
         # With fewer findings and a lower total, one of the sends was fixed or deleted.
-        is_partly_gone = len(group) < len(old_group) and exceeds(old_total, total)
-        if not exceeds(total, old_total) and not is_partly_gone:
-            yield from ((finding, list(old_group.values())) for finding in group.values())
+        is_partly_gone = len(group) < len(base_group) and exceeds(base_total, total)
+        if not exceeds(total, base_total) and not is_partly_gone:
+            yield from ((finding, list(base_group.values())) for finding in group.values())
 
 
-def _by_risk_and_target(side: CheckedRevision, risks: _Risks) -> dict[Hashable, dict[Send, ReportedFinding]]:
+def _by_risk_and_target(snapshot: RevisionSnapshot, risks: _Risks) -> dict[Hashable, dict[Send, ReportedFinding]]:
     """Group the findings on calls and publishes, so that `calls[db]` and `calls[db#2]` share one for each risk."""
 
     @cache
     def sends_in(name: str) -> dict[str, Send]:
-        system = side.analyses.systems.get(name)
+        system = snapshot.analyses.systems.get(name)
         return {route_of(send): send for send in system.sends} if system else {}
 
     groups: dict[Hashable, dict[Send, ReportedFinding]] = defaultdict(dict)
     for risk, finding in risks:
         system, route = finding.subject
         if send := sends_in(system).get(route):
-            unnumbered_route = tuple(step.partition("#")[0] for step in risk.thing)
+            unnumbered_route = tuple(step.partition("#")[0] for step in risk.subject)
             group_key = (risk.system, risk.rule, risk.key, unnumbered_route, pace_of(send))
             groups[group_key][send] = finding
     return groups

@@ -10,14 +10,14 @@ from typing import TYPE_CHECKING
 from archlint.analysis.memo import remembering
 from archlint.engine.findings.fingerprint import COMPONENT
 from archlint.engine.findings.priority import can_spread, is_single_point
-from archlint.engine.gate.matching.parts import SystemPart
+from archlint.engine.gate.matching.elements import ElementId
 from archlint.engine.gate.spread.blast_radius import BlastRadius
 from archlint.engine.gate.spread.newly_affected import Affected, FlowName, NewlyAffected
 
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
     from archlint.engine.findings.results import ReportedFinding
-    from archlint.engine.gate.matching.pairing import Pairing
+    from archlint.engine.gate.matching.pairing import ElementPairing
     from archlint.system.elements import Flow
 
 _Findings = Sequence["ReportedFinding"]
@@ -29,20 +29,22 @@ class Spreads:
     `matches_of` returns the base findings that match a head finding, and `gone` are those without a match.
     """
 
-    def __init__(self, pairing: Pairing, matches_of: Callable[[ReportedFinding], _Findings], gone: _Findings) -> None:
+    def __init__(
+        self, pairing: ElementPairing, matches_of: Callable[[ReportedFinding], _Findings], gone: _Findings
+    ) -> None:
         self._pairing = pairing
         self._matches_of = matches_of
         self._gone = gone
-        self._before = BlastRadius(pairing.before.analyses)
-        self._after = BlastRadius(pairing.after.analyses)
+        self._before = BlastRadius(pairing.base.analyses)
+        self._after = BlastRadius(pairing.head.analyses)
         self._radius_in = cache(BlastRadius)
-        self._compared_with = cache(lambda after: NewlyAffected(self._before, after, self._new_name))
+        self._compared_with = cache(lambda head: NewlyAffected(self._before, head, self._new_name))
 
     @cached_property
     def by_fingerprint(self) -> dict[str, tuple[Affected, ...]]:
         """Return what each finding newly affects. That includes the findings it subsumes."""
         with remembering():
-            findings = self._pairing.after.report.with_subsumed
+            findings = self._pairing.head.report.with_subsumed
             return {finding.fingerprint: self._spread_of(finding, self._after) for finding in findings}
 
     def in_trial(self, trial: Analyses, finding: ReportedFinding) -> tuple[Affected, ...]:
@@ -55,18 +57,18 @@ class Spreads:
         """Return the fingerprints of old outages whose component now fails with another domain of the same kind."""
         with remembering():
             return {
-                old.fingerprint
-                for finding in self._pairing.after.report.with_subsumed
-                for old in self._ended_outages_in(finding)
-                if finding.severity >= old.severity and self._has_same_domain_kind(finding, old)
+                base.fingerprint
+                for finding in self._pairing.head.report.with_subsumed
+                for base in self._ended_outages_in(finding)
+                if finding.severity >= base.severity and self._has_same_domain_kind(finding, base)
             }
 
-    def _has_same_domain_kind(self, finding: ReportedFinding, old: ReportedFinding) -> bool:
+    def _has_same_domain_kind(self, finding: ReportedFinding, base: ReportedFinding) -> bool:
         outage = self._after.outage_of(finding)
-        old_outage = self._before.outage_of(old)
-        return bool(outage and old_outage and outage.domain_kinds & old_outage.domain_kinds)
+        base_outage = self._before.outage_of(base)
+        return bool(outage and base_outage and outage.domain_kinds & base_outage.domain_kinds)
 
-    def _spread_of(self, finding: ReportedFinding, after: BlastRadius) -> tuple[Affected, ...]:
+    def _spread_of(self, finding: ReportedFinding, head: BlastRadius) -> tuple[Affected, ...]:
         """Return the flows and writes that an existing finding, or one that it subsumes, newly affects."""
         affected: list[Affected] = []
         subsumed = self._subsumed_by.get((finding.code, finding.system, finding.path), ())
@@ -74,10 +76,10 @@ class Spreads:
             if not can_spread(risk) or not self._matches_of(risk):
                 continue
             base_findings = [*self._matches_of(risk), *self._ended_outages_in(risk)]
-            newly_affected = self._compared_with(after).by(risk, base_findings)
+            newly_affected = self._compared_with(head).by(risk, base_findings)
             # Relinking without guessed calls is expensive, so do it only to confirm a result.
-            if newly_affected and after.without_guesses is not after:
-                newly_affected = self._compared_with(after.without_guesses).by(risk, base_findings)
+            if newly_affected and head.without_guesses is not head:
+                newly_affected = self._compared_with(head.without_guesses).by(risk, base_findings)
             affected += newly_affected
         return tuple(dict.fromkeys(affected))
 
@@ -90,25 +92,25 @@ class Spreads:
         if not outage:
             return
         for lost in outage.lost:
-            yield from self._ended_outages.get(SystemPart(lost.system.name, COMPONENT, lost.name), ())
+            yield from self._ended_outages.get(ElementId(lost.system.name, COMPONENT, lost.name), ())
 
     @cached_property
-    def _ended_outages(self) -> dict[SystemPart, list[ReportedFinding]]:
+    def _ended_outages(self) -> dict[ElementId, list[ReportedFinding]]:
         """Return the base's single points of failure that the head no longer reports, by their component."""
         by_component = defaultdict(list)
-        for old in filter(is_single_point, filter(can_spread, self._gone)):
-            by_component[self._pairing.new_part(SystemPart(old.system, COMPONENT, old.component))].append(old)
+        for base in filter(is_single_point, filter(can_spread, self._gone)):
+            by_component[self._pairing.head_element(ElementId(base.system, COMPONENT, base.component))].append(base)
         return by_component
 
     @cached_property
     def _subsumed_by(self) -> dict[tuple[str, str, str], list[ReportedFinding]]:
         """Return the subsumed findings by the code, system and path of each finding that replaces them."""
         replaced = defaultdict(list)
-        for finding in self._pairing.after.report.subsumed:
+        for finding in self._pairing.head.report.subsumed:
             for shown in finding.replaced_by:
                 replaced[shown].append(finding)
         return replaced
 
     def _new_name(self, flow: Flow) -> FlowName:
-        part = self._pairing.new_part(SystemPart(flow.system.name, "flows", flow.name))
+        part = self._pairing.head_element(ElementId(flow.system.name, "flows", flow.name))
         return part.system, part.name

@@ -6,47 +6,47 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import COMPONENT, route_steps
-from archlint.engine.gate.matching.parts import SystemPart
+from archlint.engine.gate.matching.elements import ElementId
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
-    from archlint.engine.gate.matching.pairing import Pairing
+    from archlint.engine.gate.matching.pairing import ElementPairing
 
 
 def own_predecessors(
-    finding: ReportedFinding, base_findings: Sequence[ReportedFinding], pairing: Pairing
+    finding: ReportedFinding, base_findings: Sequence[ReportedFinding], pairing: ElementPairing
 ) -> list[ReportedFinding]:
     """Return the base findings of the same rule on the same workload, or none if it has just taken over the traffic."""
     traffic = pairing.traffic.get(finding.system)
     if traffic is None or any(switch.new.address == finding.address for switch in traffic.switches):
         return []
-    system = pairing.old_name(finding.system)
-    same_rule = [old for old in base_findings if (old.system, old.selector) == (system, finding.selector)]
+    system = pairing.base_name(finding.system)
+    same_rule = [base for base in base_findings if (base.system, base.selector) == (system, finding.selector)]
     is_on_deployed_workload = finding.address in traffic.after
     if is_on_deployed_workload:
-        return [old for old in same_rule if (old.address, old.message) == (finding.address, finding.message)]
+        return [base for base in same_rule if (base.address, base.message) == (finding.address, finding.message)]
 
     # Otherwise, look at the same field of the base component that this standby was, or that it is a copy of.
-    base_component = pairing.standbys.get(SystemPart(finding.system, COMPONENT, finding.component))
+    base_component = pairing.standbys.get(ElementId(finding.system, COMPONENT, finding.component))
     if original := traffic.awaiting_switch.get(finding.component):  # starting a copy adds no risk of its own
-        base_component = SystemPart(system, COMPONENT, original.component)
+        base_component = ElementId(system, COMPONENT, original.component)
     if base_component is None:
         return []
     field_steps = route_steps(finding.path)[2:]
     route = (*base_component.route, *field_steps)
-    return [old for old in same_rule if route_steps(old.path) == route]
+    return [base for base in same_rule if route_steps(base.path) == route]
 
 
-def is_on_standby(old: ReportedFinding, pairing: Pairing) -> bool:
+def is_on_standby(base: ReportedFinding, pairing: ElementPairing) -> bool:
     """Return whether an old finding is on a workload that was idle before a switch, or has just been retired."""
-    traffic = pairing.traffic.get(pairing.new_name(old.system))
+    traffic = pairing.traffic.get(pairing.head_name(base.system))
     if traffic is None:
         return False
-    if old.address in traffic.retired:
+    if base.address in traffic.retired:
         return True
     for switch in traffic.switches:
-        was_standby = switch.old_standby is not None and old.component == switch.old_standby.component
-        was_active = old.component == switch.old.component  # both may be versions of one component
+        was_standby = switch.old_standby is not None and base.component == switch.old_standby.component
+        was_active = base.component == switch.old.component  # both may be versions of one component
         if was_standby and not was_active:
             return True
     return False

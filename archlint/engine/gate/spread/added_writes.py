@@ -20,22 +20,22 @@ _Counts = Mapping["Call", float]
 
 
 def added_writes(
-    before: RepeatedWrites, old_subjects: Sequence[Element], after: RepeatedWrites, subject: Element
+    base: RepeatedWrites, base_subjects: Sequence[Element], head: RepeatedWrites, subject: Element
 ) -> list[Call]:
     """Return one write for each target that `subject` now duplicates more harmful writes to.
 
     Writes that only move from one target to another don't count.
     """
-    harmful = _added_among(RepeatedWrites.harmful_of, before, old_subjects, after, subject)
+    harmful = _added_among(RepeatedWrites.harmful_of, base, base_subjects, head, subject)
     # Serious writes are also compared alone, because removing a milder write doesn't make up for adding one.
-    serious = _added_among(RepeatedWrites.serious_of, before, old_subjects, after, subject)
+    serious = _added_among(RepeatedWrites.serious_of, base, base_subjects, head, subject)
     return _one_per_target([*harmful, *serious])
 
 
 def _added_among(
     select: Callable[[RepeatedWrites, Element], list[Call]],
     before: RepeatedWrites,
-    old_subjects: Sequence[Element],
+    base_subjects: Sequence[Element],
     after: RepeatedWrites,
     subject: Element,
 ) -> list[Call]:
@@ -44,41 +44,41 @@ def _added_among(
     Return none if other targets lose at least as many, because the writes have then only moved.
     """
     harmful = select(after, subject)
-    old_harmful = list(dict.fromkeys(call for old in old_subjects for call in select(before, old)))
-    if _are_unchanged(old_harmful, harmful):
+    base_harmful = list(dict.fromkeys(call for old in base_subjects for call in select(before, old)))
+    if _are_unchanged(base_harmful, harmful):
         return []
-    old_counts = _counts(before, old_subjects)
+    base_counts = _counts(before, base_subjects)
     all_counts = _counts(after, [subject])
     counts = {write: all_counts[write] for write in harmful}
     added = []
     gained = 0.0
     lost = 0.0
-    for write in _one_per_target([*harmful, *old_harmful]):
+    for write in _one_per_target([*harmful, *base_harmful]):
         new = _to_target_of(write, counts)
         # Compare with all old writes, because one that only now declares its harm was duplicated before too.
-        old = _to_target_of(write, old_counts)
+        old = _to_target_of(write, base_counts)
         if gain := _gain(old, new):
             added.append(write)
             gained += gain
-        old_harmful_counts = {call: count for call, count in old.items() if call in old_harmful}
-        old_total, total = comparable_totals(old_harmful_counts, new)
-        lost += max(0.0, old_total - total)
+        base_harmful_counts = {call: count for call, count in old.items() if call in base_harmful}
+        base_total, total = comparable_totals(base_harmful_counts, new)
+        lost += max(0.0, base_total - total)
     return added if exceeds(gained, lost) else []
 
 
-def _gain(old: _Counts, new: _Counts) -> float:
+def _gain(base: _Counts, head: _Counts) -> float:
     """Return how much the writes to one target grow, or 0 if the same writes are only made for more requests."""
-    old_total, total = comparable_totals(old, new)
+    base_total, total = comparable_totals(base, head)
     # Totals are averages per request: going from 0.3 to 0.8 is still one write, but going to 1.2 adds a second.
-    old_whole_writes = math.ceil(old_total - TOLERANCE)
-    has_one_more = len(new) > len(old) or exceeds(total, old_whole_writes)
-    return total - old_total if has_one_more and exceeds(total, old_total) else 0.0
+    base_whole_writes = math.ceil(base_total - TOLERANCE)
+    has_one_more = len(head) > len(base) or exceeds(total, base_whole_writes)
+    return total - base_total if has_one_more and exceeds(total, base_total) else 0.0
 
 
-def _are_unchanged(old_writes: Sequence[Call], writes: Sequence[Call]) -> bool:
-    return len(old_writes) == len(writes) and all(
-        _has_same_target(old, new) and count_per_request(old) == count_per_request(new)
-        for old, new in zip(old_writes, writes, strict=True)
+def _are_unchanged(base_writes: Sequence[Call], writes: Sequence[Call]) -> bool:
+    return len(base_writes) == len(writes) and all(
+        _has_same_target(base, head) and count_per_request(base) == count_per_request(head)
+        for base, head in zip(base_writes, writes, strict=True)
     )
 
 

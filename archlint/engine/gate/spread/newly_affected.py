@@ -32,26 +32,26 @@ class Affected:
 class NewlyAffected:
     """Finds what findings affect only `after` a change. `new_name` returns the name that a base flow has then."""
 
-    def __init__(self, before: BlastRadius, after: BlastRadius, new_name: Callable[[Flow], FlowName]) -> None:
-        self._before = before
-        self._after = after
+    def __init__(self, base: BlastRadius, head: BlastRadius, new_name: Callable[[Flow], FlowName]) -> None:
+        self._before = base
+        self._after = head
         self._new_name = new_name
 
     def by(self, finding: ReportedFinding, base_findings: Sequence[ReportedFinding]) -> list[Affected]:
         """Return the flows and writes that the finding affects, but that the matching `base_findings` didn't."""
-        base_findings = [old for old in base_findings if self._before.subject_of(old) is not None]
+        base_findings = [base for base in base_findings if self._before.subject_of(base) is not None]
         return [*self._flows(finding, base_findings), *self._writes(finding, base_findings)] if base_findings else []
 
     def _flows(self, finding: ReportedFinding, base_findings: Sequence[ReportedFinding]) -> Iterator[Affected]:
         """Yield the flows that the finding harms now but didn't reach before. Sets of flows are bit masks."""
-        old_impacts = [impacts for old in base_findings if (impacts := self._before.impacts_of(old, finding))]
+        base_impacts = [impacts for base in base_findings if (impacts := self._before.impacts_of(base, finding))]
         # Both revisions list their kinds of impact in the same order, so they are compared by position.
         for position, impact in enumerate(self._after.impacts_of(finding, head_finding=finding)):
             unreached_in_base = self._existing_flows
-            for impacts in old_impacts:
+            for impacts in base_impacts:
                 # A base finding with other traits may have fewer kinds of impact.
-                old_impact = impacts[min(position, len(impacts) - 1)]
-                unreached_in_base &= ~self._renumbered(old_impact.reached)
+                base_impact = impacts[min(position, len(impacts) - 1)]
+                unreached_in_base &= ~self._renumbered(base_impact.reached)
             yield from self._harmed(unreached_in_base, impact, finding, blocks=impact.blocks)
             # A new flow loses nothing that it had, so even a critical one is only listed.
             yield from self._harmed(self._new_critical_flows, impact, finding, blocks=False)
@@ -70,8 +70,8 @@ class NewlyAffected:
             return []
         from archlint.engine.gate.spread.added_writes import added_writes
 
-        old_subjects = list(filter(None, map(self._before.subject_of, base_findings)))
-        added = added_writes(self._before.writes, old_subjects, self._after.writes, subject)
+        base_subjects = list(filter(None, map(self._before.subject_of, base_findings)))
+        added = added_writes(self._before.writes, base_subjects, self._after.writes, subject)
         return [Affected(write.name or write.called, is_write=True, blocks=True) for write in added]
 
     @cached_property
@@ -85,11 +85,11 @@ class NewlyAffected:
         critical = (flow for flow in self._after.flows if flow.spec.tier == "critical")
         return self._after.units.origins.of(*critical) & ~self._existing_flows
 
-    def _renumbered(self, old_flows: int) -> int:
+    def _renumbered(self, base_flows: int) -> int:
         """Convert a bit mask of base flows into the mask of the same flows in the head."""
         flows = 0
         for shift, group in self._flows_by_shift.items():
-            moved = old_flows & group
+            moved = base_flows & group
             flows |= moved << shift if shift >= 0 else moved >> -shift
         return flows
 
@@ -103,7 +103,7 @@ class NewlyAffected:
         new_bits = {(flow.system.name, flow.name): self._after.units.origins.of(flow) for flow in self._after.flows}
         groups: dict[int, int] = defaultdict(int)
         for flow in self._before.flows:
-            if new_bit := new_bits.get(self._new_name(flow)):
-                old_bit = self._before.units.origins.of(flow)
-                groups[new_bit.bit_length() - old_bit.bit_length()] |= old_bit
+            if head_bit := new_bits.get(self._new_name(flow)):
+                base_bit = self._before.units.origins.of(flow)
+                groups[head_bit.bit_length() - base_bit.bit_length()] |= base_bit
         return groups

@@ -1,1 +1,1 @@
-"""Applies the ignore comments and waivers that a change adds to suppress its own findings."""
+"""Applies the ignore comments and waivers that a change adds, and follows the existing ones through it."""

@@ -33,7 +33,7 @@ _WITHOUT_HASH_COMMENTS = (".json", ".jsonc", ".bicep", ".bicepparam", ".xml", ".
 
 
 @dataclass(frozen=True, slots=True)
-class _NewAcceptance:
+class _NewSuppression:
     """An ignore or a waiver that the change adds. `lines` has the file and line that a comment acts on."""
 
     checks: tuple[str, ...]
@@ -41,10 +41,10 @@ class _NewAcceptance:
     suppression: Suppressed
     file: str
     lines: tuple[tuple[str, int], ...] = ()
-    productions: tuple[str, ...] = ()
+    environments: tuple[str, ...] = ()
 
 
-class ChangeAcceptances:
+class ChangeSuppressions:
     """The ignores and waivers that a change adds for the checks of changes, as a Suppressor."""
 
     def __init__(self, change: RevisionPair) -> None:
@@ -57,9 +57,9 @@ class ChangeAcceptances:
         """Return how a new ignore or waiver with a reason suppresses the finding. None without --allow-new-ignores."""
         if not self._request.allow_new_ignores:
             return None
-        for acceptance in self._acceptances_of(finding):
-            if _has_reason(acceptance, finding):
-                return _redact_reason(acceptance.suppression, finding)
+        for suppression in self._acceptances_of(finding):
+            if _has_reason(suppression, finding):
+                return _redact_reason(suppression.suppression, finding)
         return None
 
     def remembered(self, finding: ReportedFinding) -> Iterator[EvidenceRow]:
@@ -87,7 +87,7 @@ class ChangeAcceptances:
 
     @cached_property
     def _codes_of_checks_on_suppressions(self) -> frozenset[str]:
-        return self._change.after.report.codes_visiting(*ACCEPTANCE_SUBJECTS)
+        return self._change.head.report.codes_visiting(*ACCEPTANCE_SUBJECTS)
 
     def _line_for_ignore(self, finding: ReportedFinding) -> tuple[str, int]:
         """Return the file and line above which an ignore accepts the finding, and as few others as possible."""
@@ -113,54 +113,58 @@ class ChangeAcceptances:
         written_lines = self._change.context.file(finding.file).replaced
         return finding.place.line not in written_lines
 
-    def _acceptances_of(self, finding: ReportedFinding) -> Iterator[_NewAcceptance]:
+    def _acceptances_of(self, finding: ReportedFinding) -> Iterator[_NewSuppression]:
         """Yield the new ignores and waivers of the finding's check that are on its line or name its subject."""
         # These findings may have no line for a comment. All others are left to ordinary ignores and waivers.
         may_be_named = finding.code in self._codes_of_change_checks or finding.elsewhere or takes_no_comment(finding)
         if not may_be_named:
             return
-        for acceptance in self._acceptances:
-            is_on_line = not finding.is_removed and (finding.file, finding.place.line) in acceptance.lines
-            if finding.names.isdisjoint(acceptance.checks):
+        for suppression in self._acceptances:
+            is_on_line = not finding.is_removed and (finding.file, finding.place.line) in suppression.lines
+            if finding.names.isdisjoint(suppression.checks):
                 continue
-            accepted_exposure = acceptance.suppression.at
+            accepted_exposure = suppression.suppression.at
             if has_worsened(finding.exposure, accepted_exposure):
                 continue
-            if acceptance.suppression.by == "inline" and Trait.NOT_IGNORABLE in finding.traits:
+            if suppression.suppression.by == "inline" and Trait.NOT_IGNORABLE in finding.traits:
                 continue
-            if is_on_line or (_subject_pattern(finding).search(acceptance.text) and self._reaches(acceptance, finding)):
-                yield acceptance
+            if is_on_line or (
+                _subject_pattern(finding).search(suppression.text) and self._reaches(suppression, finding)
+            ):
+                yield suppression
 
-    def _reaches(self, acceptance: _NewAcceptance, finding: ReportedFinding) -> bool:
+    def _reaches(self, suppression: _NewSuppression, finding: ReportedFinding) -> bool:
         """Return whether an ignore or a waiver is for the finding's project and production. Names repeat in others."""
-        if acceptance.file == finding.file and not acceptance.productions:
+        if suppression.file == finding.file and not suppression.environments:
             return True
-        report = self._change.after.report
+        report = self._change.head.report
         sites = report.scope.own_sites
         site = sites.get(report.deciding_system(finding))
         if site is None:  # the change has removed its system
             return True
-        if _owner_of(acceptance.file, site, sites.values()) is not site:
+        if _owner_of(suppression.file, site, sites.values()) is not site:
             return False
-        is_waiver = acceptance.suppression.by == "waiver"
+        is_waiver = suppression.suppression.by == "waiver"
         reach = (
-            SuppressionScope(productions=acceptance.productions) if is_waiver else reach_of_file(acceptance.file, site)
+            SuppressionScope(productions=suppression.environments)
+            if is_waiver
+            else reach_of_file(suppression.file, site)
         )
         return reach.covers(site)
 
     @cached_property
-    def _acceptances(self) -> list[_NewAcceptance]:
+    def _acceptances(self) -> list[_NewSuppression]:
         """Return all ignore comments and waivers that the change adds."""
         return [*self._new_comments(), *self._new_waivers()]
 
-    def _new_comments(self) -> Iterator[_NewAcceptance]:
+    def _new_comments(self) -> Iterator[_NewSuppression]:
         for name, ignore in self._diff.new_ignores():
             suppression = Suppressed("inline", ignore.reason, is_new=True)
-            yield _NewAcceptance(ignore.names, ignore.reason, suppression, name, ((name, ignore.acts_on),))
+            yield _NewSuppression(ignore.names, ignore.reason, suppression, name, ((name, ignore.acts_on),))
 
-    def _new_waivers(self) -> Iterator[_NewAcceptance]:
-        for system, version in self._change.after.versions.items():
-            if system not in self._change.after.report.scope.systems:
+    def _new_waivers(self) -> Iterator[_NewSuppression]:
+        for system, snapshot in self._change.head.system_snapshots.items():
+            if system not in self._change.head.report.scope.systems:
                 continue
             for waiver in self._diff.valid_new_waivers(system):
                 reason = str(waiver.get("reason", ""))
@@ -168,7 +172,7 @@ class ChangeAcceptances:
                 text = f"{waiver.get('path', '')} {reason}"
                 productions = tuple(waiver.get("productions", ()))
                 checks = (str(waiver["check"]),)
-                yield _NewAcceptance(checks, text, suppression, version.document.name, (), productions)
+                yield _NewSuppression(checks, text, suppression, snapshot.document.name, (), productions)
 
 
 def _owner_of(file: str, site: Site, sites: Iterable[Site]) -> Site:
@@ -214,9 +218,9 @@ def _subject_pattern(finding: ReportedFinding) -> re.Pattern[str]:
     return re.compile(f"{start_of_name}({any_name}){end_of_name}")
 
 
-def _has_reason(acceptance: _NewAcceptance, finding: ReportedFinding) -> bool:
+def _has_reason(suppression: _NewSuppression, finding: ReportedFinding) -> bool:
     """Return whether the text of an ignore or a waiver says more than the subject's name and the placeholder."""
-    return re.findall(r"\w+", _subject_pattern(finding).sub("", acceptance.text)) not in ([], [PLACEHOLDER])
+    return re.findall(r"\w+", _subject_pattern(finding).sub("", suppression.text)) not in ([], [PLACEHOLDER])
 
 
 def _redact_reason(suppression: Suppressed, finding: ReportedFinding) -> Suppressed:

@@ -53,7 +53,7 @@ def _edit_as_cause(finding: ReportedFinding, change: RevisionPair) -> Cause | No
     lines = {(file, line) for file, line in lines if change.context.file(file).values}
     if not lines:
         # A chart value that switches a block off can't be traced, so consider every edited value of the system.
-        system_files = change.after.report.scope.sites[finding.system].files
+        system_files = change.head.report.scope.sites[finding.system].files
         lines = {
             (file, line)
             for file in change.context.changed

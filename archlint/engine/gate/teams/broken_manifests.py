@@ -12,8 +12,8 @@ from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.gate.context import GateContext
-    from archlint.engine.gate.loading.sides import CheckedRevision
     from archlint.engine.gate.result import EnvironmentResult
+    from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
     from archlint.engine.request import Request
     from archlint.files.discovery import Source
     from archlint.files.revision import Revision
@@ -35,7 +35,7 @@ def without_broken_manifests(
     broken = [
         manifest
         for manifest in own_manifests
-        if manifest.file not in others.touched and _is_unread(manifest, compared.after, compared.before)
+        if manifest.file not in others.touched and _is_unread(manifest, compared.head, compared.base)
     ]
     if not broken or len(broken) == len(own_manifests):
         return None
@@ -49,14 +49,14 @@ def without_broken_manifests(
     return replace(request, others=others), [source for source in sources if source.name not in broken_files]
 
 
-def _is_unread(manifest: DescribedSystem, *sides: CheckedRevision) -> bool:
+def _is_unread(manifest: DescribedSystem, *snapshots: RevisionSnapshot) -> bool:
     """Return whether every side has the manifest, but none gets a complete system from it."""
-    for side in sides:
-        draft = side.drafts.get(manifest.file)
-        was_checked = manifest.name in side.report.scope.codes_of
+    for snapshot in snapshots:
+        draft = snapshot.drafts.get(manifest.file)
+        was_checked = manifest.name in snapshot.report.scope.codes_of
         if was_checked and not (draft and draft.gap):  # a gap says why its deployment files give no system
             return False
-    return all(any(source.name == manifest.file for source in side.sources) for side in sides)
+    return all(any(source.name == manifest.file for source in snapshot.sources) for snapshot in snapshots)
 
 
 def _why_unread(manifest: DescribedSystem) -> UnreadSystem:

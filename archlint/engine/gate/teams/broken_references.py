@@ -12,13 +12,13 @@ from archlint.records import dataclass, replace
 
 if TYPE_CHECKING:
     from archlint.engine.findings.other_systems import OtherSystems, RemovedSystem
-    from archlint.engine.gate.loading.sides import CheckedRevision
     from archlint.engine.gate.matching.systems import SystemPair
     from archlint.engine.gate.revision_pair import RevisionPair
+    from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
 
 
 @dataclass(frozen=True, slots=True)
-class Reference:
+class CrossSystemReference:
     """A reference to a component or topic of another system."""
 
     system: str
@@ -29,9 +29,9 @@ class Reference:
         return f"{self.system}/{self.target}"
 
 
-def reference_of(error: ReportedFinding, side: CheckedRevision) -> Reference | None:
+def reference_of(error: ReportedFinding, side: RevisionSnapshot) -> CrossSystemReference | None:
     """Return the cross-system reference that a manifest error points at, or None if it points at anything else."""
-    version = side.versions.get(error.system)
+    version = side.system_snapshots.get(error.system)
     if version is None or error.system not in side.report.scope.codes_of:
         return None
     try:
@@ -39,11 +39,15 @@ def reference_of(error: ReportedFinding, side: CheckedRevision) -> Reference | N
     except FieldPathError:
         return None
     system, _, target = value.partition("/") if isinstance(value, str) else ("", "", "")
-    return Reference(system, target) if target and system != error.system and system in side.versions else None
+    return (
+        CrossSystemReference(system, target)
+        if target and system != error.system and system in side.system_snapshots
+        else None
+    )
 
 
 def removal_edits(
-    error: ReportedFinding, reference: Reference, change: RevisionPair, others: OtherSystems
+    error: ReportedFinding, reference: CrossSystemReference, change: RevisionPair, others: OtherSystems
 ) -> tuple[Edit, ...]:
     """Return the edits that take the target of a reference away, followed by those that may give it its new name."""
     for removed in others.removed:
@@ -53,45 +57,45 @@ def removal_edits(
     name, _, topic = reference.target.partition("/")
     route = (COMPONENT, name, "topics", topic) if topic else (COMPONENT, name)
     pair = change.matching.pair(reference.system)
-    if pair.old is None or name not in pair.old.kinds:
+    if pair.base is None or name not in pair.base.kinds:
         return ()  # it never was there
     removals = edits.at_routes([route], error)
-    added_siblings = [other for other, field in edits.fields.items() if field.old is None and other[:-1] == route[:-1]]
+    added_siblings = [other for other, field in edits.fields.items() if field.base is None and other[:-1] == route[:-1]]
     if removals:
         removal = Edit(removals[0].file, removals[0].line, name=reference.target, before=THERE)
         possible_new_names = [edit for edit in edits.at_routes(added_siblings, error) if not edit.before]
         return removal, *possible_new_names
     # A rename in the deployment files leaves no edited field, because both names are paired as one component.
-    is_renamed = pair.moved(route) != route or (pair.new is not None and name not in pair.new.kinds)
+    is_renamed = pair.moved(route) != route or (pair.head is not None and name not in pair.head.kinds)
     return (_renaming(reference, pair),) if is_renamed else ()
 
 
-def _renaming(reference: Reference, pair: SystemPair) -> Edit:
+def _renaming(reference: CrossSystemReference, pair: SystemPair) -> Edit:
     """Return the edit that gives the target of a reference another name, at the line that declares it now."""
-    assert pair.new is not None
+    assert pair.head is not None
     new_name = pair.renamed(reference.target)
     component, _, topic = new_name.partition("/")
-    section, _ = pair.new.kinds.get(component, ("", ""))
+    section, _ = pair.head.kinds.get(component, ("", ""))
     path = (section, component, "topics", topic) if topic else (section, component)
-    file, line = pair.new.line_of(path) or (pair.new.document.name, 1)
+    file, line = pair.head.line_of(path) or (pair.head.document.name, 1)
     return Edit(file, line, new_name, reference.target)
 
 
 def _removal_of_system(removed: RemovedSystem, change: RevisionPair) -> Edit:
     """Return the edit that renames a system, or that deletes its manifest."""
-    base_files = {source.name for source in change.before.sources}
-    for version in change.after.versions.values():
-        document = version.document
+    base_files = {source.name for source in change.base.sources}
+    for snapshot in change.head.system_snapshots.values():
+        document = snapshot.document
         is_new_file = document.name not in base_files and document.name != removed.stub.name
         is_same_file = document.name == removed.old.name
-        is_moved_file = is_new_file and removed.old.name not in change.after.report.sources
+        is_moved_file = is_new_file and removed.old.name not in change.head.report.sources
         if is_same_file or is_moved_file:
             _, place = document.spans.nearest(("system", "name"))
             return Edit(document.name, place.line, name="system.name", before=removed.name)
     return Edit(removed.old.name, line=1, name="the file", before=THERE)
 
 
-def broken_by_change(error: ReportedFinding, reference: Reference) -> tuple[ReportedFinding, str]:
+def broken_by_change(error: ReportedFinding, reference: CrossSystemReference) -> tuple[ReportedFinding, str]:
     """Return the error reworded for the author of the removal, and the fix that the author can apply."""
     user = f"{error.system}/{error.component}" if error.component else error.system
     theirs = ReportedAlternative(f"Stop using `{reference.text}`.")

@@ -22,7 +22,9 @@ if TYPE_CHECKING:
 _ADVISED_TERM = datetime.timedelta(days=90)
 
 
-def find_accepting_waiver(finding: ReportedFinding, ways: Sequence[Element], change: RevisionPair) -> Suppressed | None:
+def find_suppressing_waiver(
+    finding: ReportedFinding, ways: Sequence[Element], change: RevisionPair
+) -> Suppressed | None:
     """Return the suppression from a waiver on one of `ways`, the author's elements behind the finding, or None.
 
     A new waiver needs `--allow-new-ignores`. An existing one only covers a risk that has become worse if it sets `at`,
@@ -30,7 +32,7 @@ def find_accepting_waiver(finding: ReportedFinding, ways: Sequence[Element], cha
     """
     request = change.context.request
     # Only findings that follow from the change get here, so one that the base had too counts as worse.
-    is_worse = finding.fingerprint in change.matching.old
+    is_worse = finding.fingerprint in change.matching.base_finding_of
     for waiver in waivers_of(finding, ways, request.today):
         waiver_index = waiver.path[-1]
         waiver_data = (waiver.system.document.data or {})["waivers"][waiver_index]

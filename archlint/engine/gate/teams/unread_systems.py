@@ -8,13 +8,13 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.between_systems import needed_by, senders
 from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
 from archlint.engine.findings.places import route_of
-from archlint.engine.gate.edits.fields import ChangedField, overlap
-from archlint.engine.gate.matching.parts import part_at
+from archlint.engine.gate.diff.fields import ChangedField, overlap
+from archlint.engine.gate.matching.elements import element_at
 from archlint.system.elements import Component, Dependency, Element, Outside, Service, System, stated
 
 if TYPE_CHECKING:
     from archlint.engine.findings.other_systems import UnreadSystem
-    from archlint.engine.gate.edits.classified_edits import ClassifiedEdit, ClassifiedEdits
+    from archlint.engine.gate.diff.classified_edits import ClassifiedEdit, ClassifiedEdits
     from archlint.engine.gate.matching.systems import SystemPair
 
 _LABELS = frozenset({"description", "owner", "tags", "documented", "origins"})
@@ -46,8 +46,8 @@ def _matters_at_run_time(edit: ClassifiedEdit) -> bool:
 
 def _alters_a_link(pair: SystemPair, changes: list[ClassifiedEdit], unread: UnreadSystem) -> bool:
     """Return whether an edit touches a field that determines traffic to the unread system, in either revision."""
-    routes = list(_routes_towards(pair.new.system, unread)) if pair.new else []
-    routes += map(pair.moved, _routes_towards(pair.old.system, unread) if pair.old else ())
+    routes = list(_routes_towards(pair.head.system, unread)) if pair.head else []
+    routes += map(pair.moved, _routes_towards(pair.base.system, unread) if pair.base else ())
     return any(overlap(edit.change.route, route) for edit in changes for route in routes)
 
 
@@ -100,10 +100,10 @@ def _route(element: Element) -> Route:
 
 def _takes_away(pair: SystemPair, changes: list[ClassifiedEdit], unread: UnreadSystem) -> bool:
     """Return whether the change removes or renames a part that the system uses, or cuts what that part needs."""
-    if pair.old is None or pair.old.system is None:
+    if pair.base is None or pair.base.system is None:
         return False
-    components = pair.old.system.components
-    used = [name for name in components if unread.uses is None or f"{pair.old_name}/{name}" in unread.uses]
+    components = pair.base.system.components
+    used = [name for name in components if unread.uses is None or f"{pair.base_name}/{name}" in unread.uses]
     if not _lost_parts(pair).isdisjoint(used):
         return True
     needed = {pair.renamed(part.name) for name in used for part in needed_by(components[name])}
@@ -112,13 +112,15 @@ def _takes_away(pair: SystemPair, changes: list[ClassifiedEdit], unread: UnreadS
 
 def _lost_parts(pair: SystemPair) -> set[str]:
     """Return the names of the components and topics that other systems can no longer reach under their old name."""
-    parts = (part for part in pair.pairing.old_parts if (part.system, part.namespace) == (pair.old_name, COMPONENT))
-    return {part.name for part in parts if part not in pair.pairing.new_parts}
+    parts = (
+        part for part in pair.pairing.base_elements if (part.system, part.namespace) == (pair.base_name, COMPONENT)
+    )
+    return {part.name for part in parts if part not in pair.pairing.head_elements}
 
 
 def _weakens_any(edit: ClassifiedEdit, components: Container[str]) -> bool:
     """Return whether the edit lowers the capacity of one of these components, or has any classified effect on it."""
-    part = part_at(edit.pair.name, edit.change.route)
+    part = element_at(edit.pair.name, edit.change.route)
     if part is None or part.name not in components:
         return False
     is_capacity_field = not _CAPACITY_FIELDS.isdisjoint(edit.owner.keys[:1])
@@ -127,6 +129,6 @@ def _weakens_any(edit: ClassifiedEdit, components: Container[str]) -> bool:
 
 def _is_lowered(change: ChangedField) -> bool:
     """Return whether a number is reduced, removed, or replaced by something that isn't a number."""
-    old = change.old.value if change.old else None
-    new = change.new.value if change.new else None
-    return isinstance(old, int | float) and (not isinstance(new, int | float) or new < old)
+    base = change.base.value if change.base else None
+    head = change.head.value if change.head else None
+    return isinstance(base, int | float) and (not isinstance(head, int | float) or head < base)

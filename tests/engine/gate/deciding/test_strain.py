@@ -2,7 +2,7 @@
 
 import pytest
 
-from archlint.engine.gate.edits import reverting
+from archlint.engine.gate.attribution import reverting
 from tests.support.gate.repository import commit, edit
 from tests.support.gate.running import codes
 

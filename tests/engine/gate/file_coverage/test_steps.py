@@ -228,7 +228,7 @@ def test_a_file_skipped_by_inference(incomplete, assert_passes):
     assert_passes(*SINCE, *FILES)
 
 
-@follows("uncompared._first_files")
+@follows("unchecked_files._first_files")
 @pytest.mark.parametrize("options", [(), ("--allow-new-ignores",)])
 def test_a_first_commit(archlint, incomplete, assert_passes, options):
     write({"k8s/web.yaml": WEB.replace("replicas: 3", "replicas: 1")})
@@ -256,7 +256,7 @@ def test_the_repair_of_a_live_manifest_is_compared(archlint, assert_passes, gate
     assert "from 99.9% to 99.5%" in report_of(archlint, *SINCE)
 
 
-@follows("uncompared._without_base_system")
+@follows("unchecked_files._without_base_system")
 def test_a_repair_that_needs_new_files(incomplete, assert_passes):
     commit({"k8s/web.yaml": WEB, "archlint.yaml": LIVE.replace("k8s", "missing")})
     change = {"archlint.yaml": LIVE.replace("k8s", "deploy"), "k8s/web.yaml": None, "deploy/web.yaml": WEB}
@@ -293,7 +293,7 @@ def test_an_ignored_file(incomplete, assert_passes):
     assert_passes(*SINCE, *FILES)
 
 
-@follows("uncompared.moved_submodule_verdict")
+@follows("unchecked_files.moved_submodule_verdict")
 def test_a_submodule(incomplete, assert_passes):
     commit({"README.md": "Shop\n"})
     git("-c", "protocol.file.allow=always", "submodule", "add", str(Path.cwd()), "deploy")
@@ -324,7 +324,7 @@ def test_a_partial_clone(incomplete, assert_passes, monkeypatch):
     assert_passes(*SINCE)
 
 
-@follows("origins.report_unfollowed")
+@follows("origins.report_unchecked_citations")
 def test_a_citation_in_a_shallow_clone(incomplete, assert_passes, monkeypatch):
     web = "services:\n  web:\n    replicas: 3\n    origins: {replicas: 'read web.toml:1'}\n"
     commit({"archlint.yaml": MANIFEST + web, "web.toml": "replicas = 3\n\n\ncolour = 1\n"})
@@ -336,7 +336,7 @@ def test_a_citation_in_a_shallow_clone(incomplete, assert_passes, monkeypatch):
     assert_passes(*SINCE)
 
 
-@follows("added_loads._unfollowed_verdict")
+@follows("added_loads._unchecked_verdict")
 def test_load_that_is_not_followed(incomplete, assert_passes):
     services = {"web": {"calls": [{"to": "s1", "per_request": 1}]}}
     for number in range(1, 12):

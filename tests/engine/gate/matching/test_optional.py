@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.support.gate.running import codes
-from tests.support.gate.takeovers import BACKUP, BOOKS, CASHIER, LIBRARY, SAVE, SUCCESSOR, change, named, pairs
+from tests.support.gate.successors import BACKUP, BOOKS, CASHIER, LIBRARY, SAVE, SUCCESSOR, change, named, pairs
 
 pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 

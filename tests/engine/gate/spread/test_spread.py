@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from archlint.engine.gate.edits import reverting
+from archlint.engine.gate.attribution import reverting
 from tests.support.counting import counted_calls
 from tests.support.gate import spread as cases
 from tests.support.gate.repository import commit, edit, write

@@ -1,0 +1,1 @@
+"""Finds which edits cause a finding, and explains the finding with them."""

@@ -1,0 +1,1 @@
+"""Compares each environment that a change touches, and merges the results."""

@@ -1,0 +1,285 @@
+"""Merges the comparisons of several productions into one report. Only results are merged, never drafts."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
+from typing import Any
+
+from archlint.engine.findings.lazy_rows import LazyRows
+from archlint.engine.findings.listed_edits import ListedEdit
+from archlint.engine.findings.results import Report, ReportedFinding, Suppressed
+from archlint.engine.gate.deciding.new_findings import SUPPRESSOR_NAME
+from archlint.engine.gate.result import (
+    AdditionalResult,
+    ChangeSummary,
+    ComparedEnvironments,
+    EnvironmentResult,
+    GateResult,
+)
+from archlint.engine.live.other_production import states_load
+from archlint.engine.suppression.marking import with_findings
+from archlint.files.discovery import Source
+from archlint.files.inventory import ProductionPair
+from archlint.importers.selection.environments import production_of
+from archlint.manifest.text.reader import read
+from archlint.notes import Note
+from archlint.phrases import listed_names
+from archlint.plugin import ERROR, INFO, Trait
+from archlint.records import replace
+
+
+def merge(environments: ComparedEnvironments, sources: Sequence[Source]) -> GateResult:
+    """Return the result of the primary environment with those of the additional ones.
+
+    Equal findings appear once, and name the environments that have them.
+    """
+    primary = environments.primary
+    additional = environments.additional
+    displaced = tuple(pair for pair in environments.pairs if pair.is_first)
+    report = primary.report
+    summary = primary.summary
+    for pair, other in additional:
+        is_paired = pair.before is not None and pair.after is not None
+        report = _with_results_of(report, pair, other.report, other.new_notes if is_paired else ())
+        if is_paired:
+            summary = _merge_summaries(summary, other.summary)
+    if environments.pairs or additional:
+        name = _first_production_name(environments.default, displaced)
+        report = with_findings(report, _merged_findings(primary, name, additional))
+    report = _with_environments(report, environments.read).with_notes(map(Note, _notes_on_load(additional, sources)))
+    touched = tuple(pair for pair, _ in additional if pair.name)
+    return GateResult(report, summary, displaced=displaced, other_productions=touched)
+
+
+def _merged_findings(first: EnvironmentResult, name: str, others: Sequence[AdditionalResult]) -> list[ReportedFinding]:
+    """Return the findings of the primary environment, called `name`, and what the change adds in the `others`."""
+    named_findings = list(_findings_of_first(first.report, name, others))
+    for pair, other in others:
+        named_findings += ((pair.name, finding) for finding in _new_findings_of(pair, other, first))
+    reports = [first.report, *(other.report for _, other in others)]
+    return [finding for finding in _merge_equal_findings(named_findings) if not _is_used_elsewhere(finding, reports)]
+
+
+def _first_production_name(default: EnvironmentResult, displaced: Sequence[ProductionPair]) -> str:
+    """Return the name of the first production, or "" if it is the only one or the run has several systems.
+
+    `displaced` has the pair that was compared in place of the default, if the revisions chose different productions.
+    """
+    by_system = default.report.inventory.productions if default.report.inventory else ()
+    if len(by_system) != 1:
+        return ""
+    if displaced:
+        return displaced[0].name
+    return by_system[0].first if by_system[0].others else ""
+
+
+def _notes_on_load(others: Sequence[AdditionalResult], sources: Sequence[Source]) -> Iterator[str]:
+    """Yield a note for each manifest whose load was left out when further productions were checked."""
+    for source in sources:
+        names = [pair.after for pair, _ in others if pair.after and source.name in pair.manifests]
+        if names and states_load(read(source.content, source.name).data or {}):
+            yield f"checked {listed_names(names)} without load, as the load in {source.name} is for one environment"
+
+
+def _with_environments(report: Report, names: Sequence[str]) -> Report:
+    """Return the report with these productions listed as read, and no longer as other environments."""
+    inventory = report.inventory
+    if inventory is None:
+        return report
+    added = [name for name in dict.fromkeys(names) if name not in inventory.environments]
+    others = tuple(name for name in inventory.other_environments if name not in added)
+    inventory = replace(inventory, environments=(*inventory.environments, *added), other_environments=others)
+    return replace(report, inventory=inventory)
+
+
+def contribution_of(result: EnvironmentResult) -> list[object]:
+    """Return the findings, notes and errors that an additional environment contributes to the merged report."""
+    report = result.report
+    summary = result.summary
+    findings = (
+        *report.unsuppressed,
+        *report.newly_accepted,
+        *summary.fixed,
+        *summary.revealed,
+        *summary.accepted_worse,
+    )
+    return [*map(_equality_key, findings), *result.new_notes, *report.faults, *report.source_error_records]
+
+
+def _findings_of_first(
+    report: Report, name: str, others: Sequence[AdditionalResult]
+) -> Iterator[tuple[str, ReportedFinding]]:
+    """Yield the findings of the first production's report, each with the name of the production that it is about.
+
+    The first draft may include files that only another environment deploys, so its findings can belong to that one.
+    """
+    for finding in report.findings:
+        if finding.suppressed is not None:
+            yield name, finding
+            continue
+        reading = [(pair, other) for pair, other in others if finding.file in other.report.sources]
+        owners = [(pair, other) for pair, other in reading if production_of(finding.file, pair.names) == pair.name]
+        if not owners:
+            yield name, finding
+            continue
+        pair, other = owners[0]
+        if _is_accepted_in(other.report, finding):
+            continue
+        if finding.address is not None:
+            continue  # a check of deployment files, which the other production runs itself
+        # Only the first production is checked with load, so its findings are kept. But it may mistake another one's
+        # values file for a separate release, so drop info findings on components that the other doesn't have.
+        component_exists = any(finding.component in draft.addresses for draft in other.head.drafts.values())
+        if component_exists or finding.severity > INFO:
+            yield pair.name, finding
+
+
+def _is_accepted_in(report: Report, finding: ReportedFinding) -> bool:
+    """Return whether a waiver or a baseline for the production of this report accepts a finding of the first draft."""
+    return any(
+        accepted.suppressed.by in ("waiver", "baseline") and accepted.severity >= finding.severity
+        for accepted in report.findings
+        if accepted.suppressed and accepted.order == finding.order
+    )
+
+
+def _new_findings_of(
+    pair: ProductionPair, other: EnvironmentResult, first: EnvironmentResult
+) -> Iterator[ReportedFinding]:
+    """Yield the findings that the change adds, accepts or reveals in a further production."""
+    yield from other.summary.revealed
+    for finding in (*other.report.unsuppressed, *other.report.newly_accepted):
+        # How well the manifest fits is reported only for the first production.
+        if finding.file in pair.manifests and not finding.harm:
+            continue
+        if pair.before is None and _is_inherited(finding, first.base.report):
+            yield replace(
+                finding, suppressed=Suppressed(SUPPRESSOR_NAME, "the existing production environment has it too")
+            )
+        else:
+            yield finding
+
+
+def _is_inherited(finding: ReportedFinding, base: Report) -> bool:
+    """Return whether the first production already had this finding of a new production, at least as severe.
+
+    A new region inherits what the team lives with in the first, except for an error in another file. It does not
+    inherit an ignore or a waiver: that is a decision on the place that it was made for.
+    """
+    return any(
+        (old.selector, old.component) == (finding.selector, finding.component)
+        and old.severity >= finding.severity
+        and (finding.severity < ERROR or old.file == finding.file)
+        for old in base.unsuppressed
+    )
+
+
+def _merge_equal_findings(named_findings: Sequence[tuple[str, ReportedFinding]]) -> Iterator[ReportedFinding]:
+    """Yield equal findings of several productions once, with the names of these productions in the message."""
+    equal: dict[object, tuple[ReportedFinding, list[str]]] = {}
+    for name, finding in named_findings:
+        key = _equality_key(finding), finding.suppressed
+        first, names = equal.get(key, (finding, []))
+        # In each production it may hide other findings, or share the ignore of another place.
+        needed = tuple(dict.fromkeys((*first.needed_ignores, *finding.needed_ignores)))
+        equal[key] = replace(first, needed_ignores=needed), [*names, name]
+    first_production_by_cause: dict[object, str] = {}
+    for finding, names in equal.values():
+        if finding.suppressed is not None:
+            yield finding
+            continue
+        # Findings with one cause are shown together. Routes repeat across productions, so a prefix keeps them apart.
+        production = names[0]
+        causes = []
+        for cause in finding.causes:
+            first_production = first_production_by_cause.setdefault(cause, production)
+            causes.append(cause if first_production == production else (production, *cause))
+        production_names = list(dict.fromkeys(filter(None, names)))
+        where = f" (in {listed_names(production_names)})" if production_names else ""
+        yield replace(finding, causes=tuple(causes), message=finding.message + where)
+
+
+def _equality_key(finding: ReportedFinding) -> tuple[object, ...]:
+    """Return a key that is equal for findings with the same place, key, severity and message."""
+    return *finding.order, finding.system, finding.key, finding.severity, finding.message
+
+
+def _is_used_elsewhere(finding: ReportedFinding, reports: Sequence[Report]) -> bool:
+    """Return whether the finding reports an unused ignore or waiver that another production does use."""
+    if Trait.UNUSED_ACCEPTANCE not in finding.traits:
+        return False
+    position_and_code = finding.order[:4]
+    for report in reports:
+        if finding.file not in report.sources:
+            continue
+        is_unused_there = any(other.order[:4] == position_and_code for other in report.findings)
+        if not is_unused_there:
+            return True
+    return False
+
+
+def _with_results_of(report: Report, pair: ProductionPair, other: Report, notes: Sequence[Note]) -> Report:
+    """Return the report with these notes, and with the files, faults and errors of an additional environment."""
+    files = report.summary.files + len(other.sources.keys() - report.sources.keys())
+    components = report.summary.components + other.summary.components
+    return replace(
+        report,
+        summary=replace(report.summary, files=files, components=components) if pair.after else report.summary,
+        sources={**other.sources, **report.sources},
+        note_records=tuple(dict.fromkeys((*report.note_records, *notes))),
+        faults=tuple(dict.fromkeys((*report.faults, *other.faults))),
+        source_error_records=tuple(dict.fromkeys((*report.source_error_records, *_new_errors(other, report)))),
+    )
+
+
+def _new_errors(other: Report, first: Report) -> list[Note]:
+    """Return the file errors of a further production that are not already notes of the first.
+
+    A file that was broken before is such a note, even if a new production reads it.
+    """
+    return [error for error in other.source_error_records if error not in first.note_records]
+
+
+def _merge_summaries(primary: ChangeSummary, other: ChangeSummary) -> ChangeSummary:
+    fields = {name: rule(getattr(primary, name), getattr(other, name)) for name, rule in MERGE_RULES.items()}
+    return ChangeSummary(**fields)
+
+
+def _primary_only(primary: object, other: object) -> object:
+    return primary
+
+
+def _distinct(primary: Sequence[Hashable], other: Sequence[Hashable]) -> tuple[Hashable, ...]:
+    return tuple(dict.fromkeys((*primary, *other)))
+
+
+def _merge_edits(primary: Sequence[ListedEdit], other: Sequence[ListedEdit]) -> Sequence[ListedEdit]:
+    """Return the edits of both environments. Those of manifests are shared, so only the primary's are kept."""
+    return LazyRows(lambda: dict.fromkeys((*primary, *(edit for edit in other if not edit.is_stated))))
+
+
+def _union(first: Sequence[ReportedFinding], second: Sequence[ReportedFinding]) -> tuple[ReportedFinding, ...]:
+    """Return the findings of both sequences, with equal ones only once."""
+    return tuple({_equality_key(finding): finding for finding in (*first, *second)}.values())
+
+
+MERGE_RULES: Mapping[str, Callable[[Any, Any], Any]] = {
+    "worse": frozenset.union,
+    "fixed": _union,
+    "revealed": _union,
+    "documented": _union,
+    "accepted_worse": _union,
+    "no_longer_judged": _primary_only,
+    "cautions": _distinct,
+    "edits": _merge_edits,
+    "cut_off": _primary_only,
+    "has_same_systems": _primary_only,
+    # All environments share the manifests and the code.
+    "named_edits": _primary_only,
+    "prolonged_waivers": _primary_only,
+    "expired_waivers": _primary_only,
+    "code_notes": _primary_only,
+    # An additional environment only contributes its new notes.
+    "base_notes": _primary_only,
+}
+"""How each field of `ChangeSummary` is merged."""

@@ -1,1 +1,0 @@
-"""Loads the base and head revisions, each with the configuration and facts used to check it."""

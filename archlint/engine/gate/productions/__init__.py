@@ -1,1 +1,0 @@
-"""Runs the gate for each production environment that a change touches, and merges the reports."""
