@@ -79,7 +79,7 @@ def input_for_base(revision: Revision, sources: Sequence[Source], request: Reque
         committed = old_manifests(revision, request.places, request.exclude, own_names)
         base_manifests = [source for source in committed if source.name not in request.others.replaced]
         sources = [*base_manifests, *request.others.copies]
-    # A second production, such as another region, is only checked for the manifests that have it.
+    # An additional environment, such as another region, is only checked for the manifests that have it.
     additional_manifests: set[str] = set()
     for pair in request.productions:
         if not pair.is_first:

@@ -46,7 +46,7 @@ def compare_environment(
     # 1. Check both revisions, match their findings, and add the findings on the change itself.
     head = compare_with(context.revision)
     change = head.new_findings.change
-    # 2. Show again what the change adds to another system, if only the team of that system has accepted it.
+    # 2. Show again what the change adds to another system, if only the team of that system has suppressed it.
     head = _with_risks_of_other_teams(head)
     # 3. In a merge, a finding is new only if no parent has it.
     other_parents = LazyRows(lambda: map(compare_with, context.revision.other_parents()))
@@ -55,7 +55,7 @@ def compare_environment(
             head = _without_merged(head, parent)
     # 4. Move what is new in another system to the edit behind it. An ignore must stand there, so this comes before 5.
     report = _attributed(head)
-    # 5. Suppress what a baseline has, what the change accepts, and what is not new. Explain the findings that remain.
+    # 5. Suppress what a baseline has, what the change ignores, and what is not new. Explain the findings that remain.
     report = _decided(report, head.new_findings, baselines)
     # 6. Say what is worse, fixed or no longer checked, and which edits need a precaution.
     summary = summarise(head, report)
@@ -116,7 +116,7 @@ def _attributed(head: HeadFindings) -> Report:
 
 
 def _decided(report: Report, new_findings: NewFindings, baselines: Sequence[Baseline]) -> Report:
-    """Return the report in which only new findings count, each with its edits and the ignores that would accept it."""
+    """Return the report in which only new findings count, each with its edits and the ignores that it needs."""
     change = new_findings.change
     report = _with_base_fingerprints(report, change)
     suppressions = ChangeSuppressions(change)

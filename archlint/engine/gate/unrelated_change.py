@@ -1,6 +1,6 @@
 """Passes a change that touches nothing which the gate reads, such as a README, without running a check.
 
-Both sides would be checked with the same input, so no finding can be new. Each doubt leads to a whole run.
+Both revisions would be checked with the same input, so no finding can be new. Each doubt leads to a full run.
 """
 
 from __future__ import annotations
@@ -119,7 +119,7 @@ def _changes_any(revision: Revision, files: Iterable[str], folders: Iterable[Pat
 
 
 def _settings_load(request: Request, revision: Revision, configurations: Sequence[Configuration]) -> bool:
-    """Return whether all plugins load. Raises UsageError for a wrong selector or rule, as a whole run would.
+    """Return whether all plugins load. Raises UsageError for a wrong selector or rule, as a full run would.
 
     An upgrade, or new arguments of the hook, can break these without a change of their files.
     """

@@ -1,4 +1,4 @@
-"""Decides which old findings a change has fixed: the subject still works, its check ran again, and the risk is gone."""
+"""Decides which findings a change has fixed: the subject still works, its check ran again, and the risk is gone."""
 
 from __future__ import annotations
 
@@ -31,8 +31,8 @@ class FixedFindings:
     def __init__(self, change: RevisionPair) -> None:
         self._change = change
         self._matching = change.matching
-        self._edits = change.causes
-        self._retirement = cache(lambda system: Retirement(self._matching.pair(system), self._edits(system).fields))
+        self._causes = change.causes
+        self._retirement = cache(lambda system: Retirement(self._matching.pair(system), self._causes(system).fields))
 
     @cached_property
     def _weakened(self) -> set[tuple[str, str]]:
@@ -44,91 +44,91 @@ class FixedFindings:
             weakened |= {(edit.pair.name, edit.component) for edit in declared if not is_advised(edit, self._matching)}
         return weakened
 
-    def is_fixed(self, base: ReportedFinding) -> bool:
-        """Return whether an old finding is cleared, and not only because its work was deleted or switched off."""
-        if not self.is_cleared(base) or self._matching.has_joined_other_outage(base):
+    def is_fixed(self, gone: ReportedFinding) -> bool:
+        """Return whether a base finding is cleared, and not only because its work was deleted or switched off."""
+        if not self.is_cleared(gone) or self._matching.has_joined_other_outage(gone):
             return False
-        if base.code in MANIFEST_ERRORS:
+        if gone.code in MANIFEST_ERRORS:
             # The base files with the head manifest may have errors that no commit had.
-            return any(base.fingerprint == real.fingerprint for real in self._change.base.report.findings)
-        return not (self._is_gone_with_retired_work(base) or self._rests_on_base_guess(base))
+            return any(gone.fingerprint == real.fingerprint for real in self._change.base.report.findings)
+        return not (self._is_gone_with_retired_work(gone) or self._rests_on_base_guess(gone))
 
-    def _rests_on_base_guess(self, base: ReportedFinding) -> bool:
+    def _rests_on_base_guess(self, gone: ReportedFinding) -> bool:
         """Return whether the base finding disappears when the base uses the entry points guessed for the head."""
         snapshot = self._change.copies.base_with_head_entries
-        return snapshot is not None and all(base.fingerprint != other.fingerprint for other in snapshot.report.findings)
+        return snapshot is not None and all(gone.fingerprint != other.fingerprint for other in snapshot.report.findings)
 
-    def is_cleared(self, base: ReportedFinding) -> bool:
-        """Return whether an old finding is gone, its check ran again, and no weaker safeguard may be the reason."""
+    def is_cleared(self, gone: ReportedFinding) -> bool:
+        """Return whether a base finding is gone, its check ran again, and no weaker safeguard may be the reason."""
         # A finding on the manifest's completeness disappears when any further value is set, even a bad one.
-        if not self._matching.is_gone(base) or base.code in self._change.base.report.codes_visiting(EVALUATION):
+        if not self._matching.is_gone(gone) or gone.code in self._change.base.report.codes_visiting(EVALUATION):
             return False
-        if base.code in MANIFEST_ERRORS:  # these have no check, so it's enough that the file was read again
-            return base.file in self._change.head.report.sources
-        pair = self._matching.pair_of(base)
-        if not self._was_checked_again(base, pair.name):
+        if gone.code in MANIFEST_ERRORS:  # these have no check, so it's enough that the file was read again
+            return gone.file in self._change.head.report.sources
+        pair = self._matching.pair_of(gone)
+        if not self._was_checked_again(gone, pair.name):
             return False
-        return not self._may_follow_from_weakening(base)
+        return not self._may_follow_from_weakening(gone)
 
-    def _was_checked_again(self, base: ReportedFinding, system: str) -> bool:
+    def _was_checked_again(self, gone: ReportedFinding, system: str) -> bool:
         """Return whether the finding's check could evaluate as much in the head as in the base."""
         report = self._change.head.report
-        if system not in report.scope.systems or base.fingerprint in self._gone_with_removed_demands:
+        if system not in report.scope.systems or gone.fingerprint in self._gone_with_removed_demands:
             return False
-        if any(fault.name == base.code for fault in report.faults):
+        if any(fault.name == gone.code for fault in report.faults):
             return False
-        if base.fingerprint in self.gone_with_deleted_or_relaxed:
+        if gone.fingerprint in self.gone_with_deleted_or_relaxed:
             return False
-        if any((other.system, other.component) == (base.system, base.component) for other in self.no_longer_checked):
+        if any((other.system, other.component) == (gone.system, gone.component) for other in self.no_longer_checked):
             return False
         # A sum over all components, such as the cost, falls when one component's value is removed.
-        if base.path.startswith("system.") and any(
-            name == system for _, name, _ in report.scope.undecided([base.code])
+        if gone.path.startswith("system.") and any(
+            name == system for _, name, _ in report.scope.undecided([gone.code])
         ):
             return False
         has_new_errors = len(report.source_errors) > len(self._change.base.report.source_errors)
         return not (has_new_errors or self._change.coverage(system).sees_less)
 
-    def _may_follow_from_weakening(self, base: ReportedFinding) -> bool:
-        """Return whether an old finding may be gone only because the change weakens a safeguard."""
-        pair = self._matching.pair_of(base)
+    def _may_follow_from_weakening(self, gone: ReportedFinding) -> bool:
+        """Return whether a base finding may be gone only because the change weakens a safeguard."""
+        pair = self._matching.pair_of(gone)
         weakened = {name for system, name in self._weakened if system == pair.name}
         if not weakened:
             return False
-        component = pair.renamed(base.component)
+        component = pair.renamed(gone.component)
         # An empty name stands for the values of a chart or module, which may apply to any component.
         if component in weakened or "" in weakened:
             return True
         # A finding also goes when its check compares the component with a neighbour that is now as weak.
-        is_edited = any(route[1:2] == (component,) for route in self._edits(pair.name).fields)
-        return not (is_edited or self._is_fixed_by_edits_outside(weakened, base))
+        is_edited = any(route[1:2] == (component,) for route in self._causes(pair.name).fields)
+        return not (is_edited or self._is_fixed_by_edits_outside(weakened, gone))
 
-    def _is_fixed_by_edits_outside(self, components: set[str], base: ReportedFinding) -> bool:
+    def _is_fixed_by_edits_outside(self, components: set[str], gone: ReportedFinding) -> bool:
         """Return whether the finding comes back if all edits are rolled back, except those of these components."""
-        pair = self._matching.pair_of(base)
-        edits = self._edits(pair.name)
+        pair = self._matching.pair_of(gone)
+        edits = self._causes(pair.name)
         kept_routes = {(COMPONENT, name.partition("/")[0]) for name in components}
         fields_to_revert = [field for route, field in edits.fields.items() if route[:2] not in kept_routes]
         return bool(
-            fields_to_revert and edits.reverting.has_risk_without(fields_to_revert, base.code, key_of(base, pair))
+            fields_to_revert and edits.reverting.has_risk_without(fields_to_revert, gone.code, key_of(gone, pair))
         )
 
-    def _is_gone_with_retired_work(self, base: ReportedFinding) -> bool:
-        """Return whether an old finding is gone only because the change deletes work or switches it off."""
-        pair = self._matching.pair_of(base)
+    def _is_gone_with_retired_work(self, gone: ReportedFinding) -> bool:
+        """Return whether a base finding is gone only because the change deletes work or switches it off."""
+        pair = self._matching.pair_of(gone)
         retirement = self._retirement(pair.name)
-        if retirement.takes_subject_of(base):
+        if retirement.takes_subject_of(gone):
             return True
         if not retirement.components:
             return False
         # The findings of neighbours go too: a store has enough connections once its client is deleted.
-        component = pair.renamed(base.component).partition("/")[0]
-        is_repaired = self._edits(pair.name).writes_field_of(component, apart_from=retirement.components)
+        component = pair.renamed(gone.component).partition("/")[0]
+        is_repaired = self._causes(pair.name).writes_field_of(component, apart_from=retirement.components)
         return not is_repaired
 
     @cached_property
     def _gone_with_removed_demands(self) -> set[str]:
-        """Return the fingerprints of old findings that would remain if the manifest kept the removed facts."""
+        """Return the fingerprints of base findings that would remain if the manifest kept the removed facts."""
         if self._change.copies.head_with_base_demands is None:
             return set()
         matching = self._change.match(self._change.documented_base, self._change.copies.head_with_base_demands)
@@ -138,7 +138,7 @@ class FixedFindings:
     def gone_with_deleted_or_relaxed(self) -> dict[str, ReportedFinding]:
         """Return the base findings that are only gone because a value was deleted or relaxed.
 
-        The keys are base fingerprints. Each value is that finding in a copy of the head with the old values restored.
+        The keys are base fingerprints. Each value is that finding in a copy of the head with the base values restored.
         """
         with_base_values = self._change.copies.head_with_base_values
         if with_base_values is None or not self._matching.unmatched_base:
@@ -146,22 +146,22 @@ class FixedFindings:
         matching = self._change.match(self._change.documented_base, with_base_values)
         trial_findings = with_base_values.report.with_subsumed
         restored = {
-            base.fingerprint: finding
+            gone.fingerprint: finding
             for finding in trial_findings
-            if (base := matching.base_finding_of.get(finding.fingerprint))
+            if (gone := matching.base_finding_of.get(finding.fingerprint))
         }
-        # If the old values do not fit the new manifest, nothing shows that a finding is gone without them.
+        # If the base values do not fit the head's manifest, nothing shows that a finding is gone without them.
         invalid_systems = self._change.head.report.scope.systems - with_base_values.report.scope.systems
         return {
-            base.fingerprint: restored.get(base.fingerprint, base)
-            for base in self._matching.unmatched_base
-            if base.fingerprint in restored or self._matching.pair_of(base).name in invalid_systems
+            gone.fingerprint: restored.get(gone.fingerprint, gone)
+            for gone in self._matching.unmatched_base
+            if gone.fingerprint in restored or self._matching.pair_of(gone).name in invalid_systems
         }
 
     @cached_property
     def no_longer_checked(self) -> list[ReportedFinding]:
-        """Return the old findings that are gone only because their check now misses a value."""
-        return list(_findings_missing_a_value(self._matching, self._change.head.report, self._edits))
+        """Return the base findings that are gone only because their check now misses a value."""
+        return list(_findings_missing_a_value(self._matching, self._change.head.report, self._causes))
 
 
 def _weakened_components(findings: Iterable[ReportedFinding]) -> set[tuple[str, str]]:
@@ -177,7 +177,7 @@ def _weakened_components(findings: Iterable[ReportedFinding]) -> set[tuple[str, 
 def _findings_missing_a_value(
     matching: FindingMatches, report: Report, edits: Callable[[str], CauseFinder]
 ) -> Iterator[ReportedFinding]:
-    """Yield the old findings that are gone only because the change removes a value that their check needs."""
+    """Yield the base findings that are gone only because the change removes a value that their check needs."""
 
     @cache
     def unevaluated_places(code: str) -> UnevaluatedPlaces:
@@ -230,10 +230,10 @@ def _settings_above_hard_limit(matching: FindingMatches, system: str) -> set[Rou
 
     A draft may leave out such a setting once it is within the limit, so its absence is no lost value.
     """
-    gone = (
-        base for base in matching.unmatched_base if base.limit_kind == "hard" and matching.pair_of(base).name == system
+    above_limit = (
+        gone for gone in matching.unmatched_base if gone.limit_kind == "hard" and matching.pair_of(gone).name == system
     )
-    routes = (matching.pair_of(base).moved(route_steps(base.path)) for base in gone)
+    routes = (matching.pair_of(gone).moved(route_steps(gone.path)) for gone in above_limit)
     return {route for route in routes if route[-2:-1] == ("settings",)}
 
 

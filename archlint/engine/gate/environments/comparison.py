@@ -43,9 +43,9 @@ def compare_environments(
         # Skip those that are unaffected, or equal to one that is already compared.
         equal = EqualEnvironments(compare_one, context, baselined)
         unaffected = UnaffectedEnvironments(primary, context.revision, verdicts)
-        compared = _compare_further(touched, equal.compare, unaffected.includes)
+        compared = _compare_additional(touched, equal.compare, unaffected.includes)
     else:
-        compared = _compare_further(touched, compare_one)
+        compared = _compare_additional(touched, compare_one)
     if context.request.stand_in is None:
         compared += _deleted_systems(vanished_manifests(context, primary.report), context, compare)
     # 3. Keep the results that have no manifest errors.
@@ -72,51 +72,51 @@ def _compare_one(compare: Compare, context: GateContext[Revision], pair: Product
     return compare(context.for_environments([pair], sources))
 
 
-def _compare_further(
+def _compare_additional(
     pairs: Sequence[ProductionPair],
     compare: Callable[[ProductionPair], EnvironmentResult],
     is_unaffected: Callable[[ProductionPair], bool] | None = None,
 ) -> list[AdditionalResult]:
-    """Compare each production after the first, except unaffected ones, and tell the progress line which one it is."""
-    comparisons = []
+    """Compare each additional environment, except unaffected ones, and tell the progress line which one it is."""
+    results = []
     try:
         for number, pair in enumerate(pairs, start=2):
             Activity.step = f"comparing environment {number} of {len(pairs) + 1}"
             if is_unaffected is not None and is_unaffected(pair):
                 debug("production %s is not drafted: the change leaves its objects as they are", pair.name)
                 continue
-            comparisons.append((pair, compare(pair)))
+            results.append((pair, compare(pair)))
     finally:
         Activity.step = ""
-    return comparisons
+    return results
 
 
 def _deleted_systems(
     vanished: Iterable[Source], context: GateContext[Revision], compare: Compare
 ) -> Iterator[AdditionalResult]:
-    """Yield a comparison with an empty production for each live manifest that the change deletes."""
+    """Yield a comparison with an empty environment for each live manifest that the change deletes."""
     for manifest in vanished:
         if is_live(manifest) and not context.revision.now.has(manifest.name):
-            pair = ProductionPair((manifest.name,), before="", after=None)  # "" is the default production
+            pair = ProductionPair((manifest.name,), before="", after=None)  # "" is the default environment
             yield pair, compare(context.for_environments([pair], [manifest]))
 
 
-def _has_verdict(comparison: EnvironmentResult) -> bool:
+def _has_verdict(result: EnvironmentResult) -> bool:
     """Return whether the comparison has no manifest errors."""
-    return not any(finding.code in MANIFEST_ERRORS for finding in comparison.report.findings)
+    return not any(finding.code in MANIFEST_ERRORS for finding in result.report.findings)
 
 
 def _only_losses(
-    removed: EnvironmentResult, comparisons: Sequence[EnvironmentResult], revision: Revision
+    removed: EnvironmentResult, results: Sequence[EnvironmentResult], revision: Revision
 ) -> EnvironmentResult:
     """Return a removed environment's comparison with only the findings on objects that are really deleted.
 
-    An object counts if the change edits or deletes its file, and no existing environment in `comparisons` gains it.
+    An object counts if the change edits or deletes its file, and no existing environment in `results` gains it.
     """
     moved_elsewhere: set[tuple[str, str]] = set()
-    for comparison in comparisons:
-        base = _deployed_addresses(comparison.base)
-        head = _deployed_addresses(comparison.head)
+    for result in results:
+        base = _deployed_addresses(result.base)
+        head = _deployed_addresses(result.head)
         if base:
             moved_elsewhere |= {(address.type, address.name) for address in head - base}
     changed = set(revision.changed)

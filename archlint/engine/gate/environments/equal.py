@@ -1,4 +1,4 @@
-"""Shares one comparison between production environments whose objects differ only in the environment's name.
+"""Shares one comparison between environments whose objects differ only in the environment's name.
 
 Equal edits aren't enough, because their effect depends on the rest of each system. Nor are equal files, because a
 template may parse the name. So everything is rendered, and only drafting and checking are skipped. If in doubt, an
@@ -32,9 +32,9 @@ from archlint.version import BUILT_IN
 
 
 class EqualEnvironments:
-    """Compares further productions. One that is like an earlier one gets the comparison of that.
+    """Compares additional environments. One that is like an earlier one gets the comparison of that.
 
-    A production that a waiver names, or a baseline (`baselined`), is like no other.
+    An environment that a waiver names, or a baseline (`baselined`), is like no other.
     """
 
     def __init__(
@@ -50,7 +50,7 @@ class EqualEnvironments:
         self._has_seen_mismatch = False
 
     def compare(self, pair: ProductionPair) -> EnvironmentResult:
-        """Compare a production, or reuse the result of an earlier one whose objects only differ in its name."""
+        """Compare an environment, or reuse the result of an earlier one whose objects only differ in its name."""
         is_baselined = any(is_same_production(name, pair.name) for name in self._baselined)
         is_added_removed_or_renamed = pair.before != pair.after
         if is_added_removed_or_renamed or self._has_seen_mismatch or is_baselined:
@@ -67,14 +67,14 @@ class EqualEnvironments:
 
 
 class _SharedResult:
-    """A production that was compared. Its methods take the pair of a later one, which may be a copy of it."""
+    """An environment that was compared. Its methods take the pair of a later one, which may be a copy of it."""
 
     def __init__(self, pair: ProductionPair, comparison: EnvironmentResult, context: GateContext[Revision]) -> None:
         self.pair = pair
         self._comparison = comparison
         self._context = context
         self._revision = context.revision
-        self._sides = (comparison.base, comparison.head)
+        self._snapshots = (comparison.base, comparison.head)
         self._trees = (context.revision.tree, context.revision.now)
 
     def may_be_like(self, copy: ProductionPair) -> bool:
@@ -82,7 +82,7 @@ class _SharedResult:
         if copy.manifests != self.pair.manifests or not self._has_files_of(copy):
             return False
         # If a manifest or a result mentions either name, the two may differ. `repr` makes all their text searchable.
-        manifests = [repr(manifest.content) for snapshot in self._sides for manifest in snapshot.written]
+        manifests = [repr(manifest.content) for snapshot in self._snapshots for manifest in snapshot.written]
         results = repr((contribution_of(self._comparison), list(unchecked_in(self._comparison))))
         names = (self.pair.name, copy.name)
         is_named = any(name in text for name in names for text in (*manifests, results))
@@ -91,13 +91,13 @@ class _SharedResult:
 
     @cached_property
     def _waived(self) -> set[str]:
-        """Return the productions that the waivers of both revisions name."""
-        manifests = (draft.manifest.data or {} for snapshot in self._sides for draft in snapshot.drafts.values())
+        """Return the environments that the waivers of both revisions name."""
+        manifests = (draft.manifest.data or {} for snapshot in self._snapshots for draft in snapshot.drafts.values())
         waivers = (waiver for manifest in manifests for waiver in manifest.get("waivers", ()))
         return {name for waiver in waivers for name in waiver.get("productions", ())}
 
     def has_objects_of(self, copy: ProductionPair) -> bool:
-        """Return whether both productions have the same objects in both revisions, but for their names."""
+        """Return whether both environments have the same objects in both revisions, but for their names."""
         return all(objects == survey.without_name(copy.name, copy.names) for survey, objects in self._surveys)
 
     def comparison_for(self, copy: ProductionPair) -> EnvironmentResult:
@@ -108,7 +108,7 @@ class _SharedResult:
         def relabelled(snapshot: RevisionSnapshot) -> RevisionSnapshot:
             return snapshot.with_report(replace(snapshot.report, inventory=self._inventory_for(copy, snapshot)))
 
-        base, head = map(relabelled, self._sides)
+        base, head = map(relabelled, self._snapshots)
         return replace(self._comparison, report=replace(report, sources=sources), base=base, head=head)
 
     @cached_property
@@ -118,9 +118,9 @@ class _SharedResult:
         has_custom_rules = any(rule.distribution != BUILT_IN for rule in self._comparison.report.rules)
         if is_merge or has_custom_rules:  # a custom rule may look at any name
             return False
-        if any(len(snapshot.drafts) != 1 for snapshot in self._sides):
+        if any(len(snapshot.drafts) != 1 for snapshot in self._snapshots):
             return False
-        for snapshot in self._sides:
+        for snapshot in self._snapshots:
             for imported in _imports_of(snapshot):
                 if not reads_only_objects(imported) or may_act_on_name(imported.production, self.pair.name):
                     return False
@@ -131,8 +131,8 @@ class _SharedResult:
 
     @cached_property
     def _surveys(self) -> list[tuple[Survey, tuple[str, ...]]]:
-        """Return for each revision a renderer of objects, and this production's objects with its name removed."""
-        snapshots = zip(self._sides, self._trees, strict=True)
+        """Return for each revision a renderer of objects, and this environment's objects with its name removed."""
+        snapshots = zip(self._snapshots, self._trees, strict=True)
         surveys = (Survey(imported, tree) for snapshot, tree in snapshots for imported in _imports_of(snapshot))
         return [(survey, survey.without_name(self.pair.name, self.pair.names)) for survey in surveys]
 
@@ -141,7 +141,7 @@ class _SharedResult:
         return _files_named_after(self.pair.name, self._revision)
 
     def _has_files_of(self, copy: ProductionPair) -> bool:
-        """Return whether the files that are named after the two productions are equal."""
+        """Return whether the files that are named after the two environments are equal."""
         return (
             bool(self._own_files)
             and all(self._is_copied(path, copy) for path in sorted(self._own_files))
@@ -179,7 +179,7 @@ class _SharedResult:
 
 
 def _files_named_after(name: str, revision: Revision) -> set[str]:
-    """Return the files of both revisions that have the name of a production in their path, except documents."""
+    """Return the files of both revisions that have the name of an environment in their path, except documents."""
     is_named = name_pattern(name).search
     paths = filter(is_named, (*revision.paths, *map(revision.from_root, revision.changed)))
     documents = word_list("ending of a document")

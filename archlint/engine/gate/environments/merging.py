@@ -1,4 +1,4 @@
-"""Merges the comparisons of several productions into one report. Only results are merged, never drafts."""
+"""Merges the comparisons of several environments into one report. Only results are merged, never drafts."""
 
 from __future__ import annotations
 
@@ -44,26 +44,28 @@ def merge(environments: ComparedEnvironments, sources: Sequence[Source]) -> Gate
         if is_paired:
             summary = _merge_summaries(summary, other.summary)
     if environments.pairs or additional:
-        name = _first_production_name(environments.default, displaced)
+        name = _primary_name(environments.default, displaced)
         report = with_findings(report, _merged_findings(primary, name, additional))
     report = _with_environments(report, environments.read).with_notes(map(Note, _notes_on_load(additional, sources)))
     touched = tuple(pair for pair, _ in additional if pair.name)
     return GateResult(report, summary, displaced=displaced, other_productions=touched)
 
 
-def _merged_findings(first: EnvironmentResult, name: str, others: Sequence[AdditionalResult]) -> list[ReportedFinding]:
+def _merged_findings(
+    primary: EnvironmentResult, name: str, others: Sequence[AdditionalResult]
+) -> list[ReportedFinding]:
     """Return the findings of the primary environment, called `name`, and what the change adds in the `others`."""
-    named_findings = list(_findings_of_first(first.report, name, others))
+    named_findings = list(_findings_of_primary(primary.report, name, others))
     for pair, other in others:
-        named_findings += ((pair.name, finding) for finding in _new_findings_of(pair, other, first))
-    reports = [first.report, *(other.report for _, other in others)]
+        named_findings += ((pair.name, finding) for finding in _new_findings_of(pair, other, primary))
+    reports = [primary.report, *(other.report for _, other in others)]
     return [finding for finding in _merge_equal_findings(named_findings) if not _is_used_elsewhere(finding, reports)]
 
 
-def _first_production_name(default: EnvironmentResult, displaced: Sequence[ProductionPair]) -> str:
-    """Return the name of the first production, or "" if it is the only one or the run has several systems.
+def _primary_name(default: EnvironmentResult, displaced: Sequence[ProductionPair]) -> str:
+    """Return the name of the primary environment, or "" if it is the only one or the run has several systems.
 
-    `displaced` has the pair that was compared in place of the default, if the revisions chose different productions.
+    `displaced` has the pair that was compared in place of the default, if the revisions chose different environments.
     """
     by_system = default.report.inventory.productions if default.report.inventory else ()
     if len(by_system) != 1:
@@ -74,7 +76,7 @@ def _first_production_name(default: EnvironmentResult, displaced: Sequence[Produ
 
 
 def _notes_on_load(others: Sequence[AdditionalResult], sources: Sequence[Source]) -> Iterator[str]:
-    """Yield a note for each manifest whose load was left out when further productions were checked."""
+    """Yield a note for each manifest whose load was left out when additional environments were checked."""
     for source in sources:
         names = [pair.after for pair, _ in others if pair.after and source.name in pair.manifests]
         if names and states_load(read(source.content, source.name).data or {}):
@@ -82,7 +84,7 @@ def _notes_on_load(others: Sequence[AdditionalResult], sources: Sequence[Source]
 
 
 def _with_environments(report: Report, names: Sequence[str]) -> Report:
-    """Return the report with these productions listed as read, and no longer as other environments."""
+    """Return the report with these environments listed as read, and no longer as other environments."""
     inventory = report.inventory
     if inventory is None:
         return report
@@ -106,12 +108,12 @@ def contribution_of(result: EnvironmentResult) -> list[object]:
     return [*map(_equality_key, findings), *result.new_notes, *report.faults, *report.source_error_records]
 
 
-def _findings_of_first(
+def _findings_of_primary(
     report: Report, name: str, others: Sequence[AdditionalResult]
 ) -> Iterator[tuple[str, ReportedFinding]]:
-    """Yield the findings of the first production's report, each with the name of the production that it is about.
+    """Yield the findings of the primary environment's report, each with the name of the environment that it is about.
 
-    The first draft may include files that only another environment deploys, so its findings can belong to that one.
+    The primary draft may include files that only another environment deploys, so its findings can belong to that one.
     """
     for finding in report.findings:
         if finding.suppressed is not None:
@@ -123,36 +125,36 @@ def _findings_of_first(
             yield name, finding
             continue
         pair, other = owners[0]
-        if _is_accepted_in(other.report, finding):
+        if _is_suppressed_in(other.report, finding):
             continue
         if finding.address is not None:
-            continue  # a check of deployment files, which the other production runs itself
-        # Only the first production is checked with load, so its findings are kept. But it may mistake another one's
+            continue  # a check of deployment files, which the other environment runs itself
+        # Only the primary environment is checked with load, so its findings are kept. But it may mistake another one's
         # values file for a separate release, so drop info findings on components that the other doesn't have.
         component_exists = any(finding.component in draft.addresses for draft in other.head.drafts.values())
         if component_exists or finding.severity > INFO:
             yield pair.name, finding
 
 
-def _is_accepted_in(report: Report, finding: ReportedFinding) -> bool:
-    """Return whether a waiver or a baseline for the production of this report accepts a finding of the first draft."""
+def _is_suppressed_in(report: Report, finding: ReportedFinding) -> bool:
+    """Return whether a waiver or a baseline for this report's environment suppresses a finding of the primary one."""
     return any(
-        accepted.suppressed.by in ("waiver", "baseline") and accepted.severity >= finding.severity
-        for accepted in report.findings
-        if accepted.suppressed and accepted.order == finding.order
+        other.suppressed.by in ("waiver", "baseline") and other.severity >= finding.severity
+        for other in report.findings
+        if other.suppressed and other.order == finding.order
     )
 
 
 def _new_findings_of(
-    pair: ProductionPair, other: EnvironmentResult, first: EnvironmentResult
+    pair: ProductionPair, other: EnvironmentResult, primary: EnvironmentResult
 ) -> Iterator[ReportedFinding]:
-    """Yield the findings that the change adds, accepts or reveals in a further production."""
+    """Yield the findings that the change adds, accepts or reveals in an additional environment."""
     yield from other.summary.revealed
     for finding in (*other.report.unsuppressed, *other.report.newly_accepted):
-        # How well the manifest fits is reported only for the first production.
+        # How well the manifest fits is reported only for the primary environment.
         if finding.file in pair.manifests and not finding.harm:
             continue
-        if pair.before is None and _is_inherited(finding, first.base.report):
+        if pair.before is None and _is_inherited(finding, primary.base.report):
             yield replace(
                 finding, suppressed=Suppressed(SUPPRESSOR_NAME, "the existing production environment has it too")
             )
@@ -161,41 +163,41 @@ def _new_findings_of(
 
 
 def _is_inherited(finding: ReportedFinding, base: Report) -> bool:
-    """Return whether the first production already had this finding of a new production, at least as severe.
+    """Return whether the primary environment already had this finding of a new environment, at least as severe.
 
-    A new region inherits what the team lives with in the first, except for an error in another file. It does not
+    A new region inherits what the team lives with in the primary one, except for an error in another file. It does not
     inherit an ignore or a waiver: that is a decision on the place that it was made for.
     """
     return any(
-        (old.selector, old.component) == (finding.selector, finding.component)
-        and old.severity >= finding.severity
-        and (finding.severity < ERROR or old.file == finding.file)
-        for old in base.unsuppressed
+        (base_finding.selector, base_finding.component) == (finding.selector, finding.component)
+        and base_finding.severity >= finding.severity
+        and (finding.severity < ERROR or base_finding.file == finding.file)
+        for base_finding in base.unsuppressed
     )
 
 
 def _merge_equal_findings(named_findings: Sequence[tuple[str, ReportedFinding]]) -> Iterator[ReportedFinding]:
-    """Yield equal findings of several productions once, with the names of these productions in the message."""
+    """Yield equal findings of several environments once, with the names of these environments in the message."""
     equal: dict[object, tuple[ReportedFinding, list[str]]] = {}
     for name, finding in named_findings:
         key = _equality_key(finding), finding.suppressed
-        first, names = equal.get(key, (finding, []))
-        # In each production it may hide other findings, or share the ignore of another place.
-        needed = tuple(dict.fromkeys((*first.needed_ignores, *finding.needed_ignores)))
-        equal[key] = replace(first, needed_ignores=needed), [*names, name]
-    first_production_by_cause: dict[object, str] = {}
+        merged, names = equal.get(key, (finding, []))
+        # In each environment it may hide other findings, or share the ignore of another place.
+        needed = tuple(dict.fromkeys((*merged.needed_ignores, *finding.needed_ignores)))
+        equal[key] = replace(merged, needed_ignores=needed), [*names, name]
+    earliest_by_cause: dict[object, str] = {}
     for finding, names in equal.values():
         if finding.suppressed is not None:
             yield finding
             continue
-        # Findings with one cause are shown together. Routes repeat across productions, so a prefix keeps them apart.
-        production = names[0]
+        # Findings with one cause are shown together. Routes repeat across environments, so a prefix keeps them apart.
+        environment = names[0]
         causes = []
         for cause in finding.causes:
-            first_production = first_production_by_cause.setdefault(cause, production)
-            causes.append(cause if first_production == production else (production, *cause))
-        production_names = list(dict.fromkeys(filter(None, names)))
-        where = f" (in {listed_names(production_names)})" if production_names else ""
+            earliest = earliest_by_cause.setdefault(cause, environment)
+            causes.append(cause if earliest == environment else (environment, *cause))
+        environments = list(dict.fromkeys(filter(None, names)))
+        where = f" (in {listed_names(environments)})" if environments else ""
         yield replace(finding, causes=tuple(causes), message=finding.message + where)
 
 
@@ -205,7 +207,7 @@ def _equality_key(finding: ReportedFinding) -> tuple[object, ...]:
 
 
 def _is_used_elsewhere(finding: ReportedFinding, reports: Sequence[Report]) -> bool:
-    """Return whether the finding reports an unused ignore or waiver that another production does use."""
+    """Return whether the finding reports an unused ignore or waiver that another environment does use."""
     if Trait.UNUSED_ACCEPTANCE not in finding.traits:
         return False
     position_and_code = finding.order[:4]
@@ -232,12 +234,12 @@ def _with_results_of(report: Report, pair: ProductionPair, other: Report, notes:
     )
 
 
-def _new_errors(other: Report, first: Report) -> list[Note]:
-    """Return the file errors of a further production that are not already notes of the first.
+def _new_errors(other: Report, primary: Report) -> list[Note]:
+    """Return the file errors of an additional environment that are not already notes of the primary one.
 
-    A file that was broken before is such a note, even if a new production reads it.
+    A file that was broken before is such a note, even if a new environment reads it.
     """
-    return [error for error in other.source_error_records if error not in first.note_records]
+    return [error for error in other.source_error_records if error not in primary.note_records]
 
 
 def _merge_summaries(primary: ChangeSummary, other: ChangeSummary) -> ChangeSummary:
@@ -258,9 +260,9 @@ def _merge_edits(primary: Sequence[ListedEdit], other: Sequence[ListedEdit]) -> 
     return LazyRows(lambda: dict.fromkeys((*primary, *(edit for edit in other if not edit.is_stated))))
 
 
-def _union(first: Sequence[ReportedFinding], second: Sequence[ReportedFinding]) -> tuple[ReportedFinding, ...]:
+def _union(primary: Sequence[ReportedFinding], other: Sequence[ReportedFinding]) -> tuple[ReportedFinding, ...]:
     """Return the findings of both sequences, with equal ones only once."""
-    return tuple({_equality_key(finding): finding for finding in (*first, *second)}.values())
+    return tuple({_equality_key(finding): finding for finding in (*primary, *other)}.values())
 
 
 MERGE_RULES: Mapping[str, Callable[[Any, Any], Any]] = {

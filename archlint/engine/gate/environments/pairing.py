@@ -1,4 +1,4 @@
-"""Pairs the productions of two revisions, and says which of them a change touches."""
+"""Pairs the environments of two revisions, and says which of them a change touches."""
 
 from __future__ import annotations
 
@@ -19,39 +19,41 @@ from archlint.importers.selection.record import Choice
 from archlint.knowledge.words import word_list
 
 _RENAMED_SHARE = 0.5
-"""The share of its lines that a production keeps when it gets another name."""
+"""The share of its lines that an environment keeps when it gets another name."""
 
 
 def pair_environments(default: EnvironmentResult, revision: Revision) -> list[ProductionPair]:
-    """Return the pairs of base and head production environments that `default` hasn't compared.
+    """Return the pairs of base and head environments that `default` hasn't compared.
 
-    In `default`, each revision read its own first environment. If those aren't the same one, a pair with `is_first` is
+    In `default`, each revision read its own primary environment. If those differ, a pair with `is_first` is
     returned to replace that comparison.
     """
-    before = default.base.inventory
-    after = default.head.inventory
-    in_base = {productions.manifest: productions for productions in before.productions}
-    removed_manifests = in_base.keys() - {productions.manifest for productions in after.productions}
+    base_inventory = default.base.inventory
+    head_inventory = default.head.inventory
+    in_base = {productions.manifest: productions for productions in base_inventory.productions}
+    removed_manifests = in_base.keys() - {productions.manifest for productions in head_inventory.productions}
     pairs: list[ProductionPair] = []
-    for new in after.productions:
-        if new.manifest in in_base:
-            old = in_base[new.manifest]
+    for head in head_inventory.productions:
+        if head.manifest in in_base:
+            base = in_base[head.manifest]
         elif len(removed_manifests) == 1:  # take it for a renamed manifest
-            old = in_base[min(removed_manifests)]
+            base = in_base[min(removed_manifests)]
         else:
-            old = new
-        if old.others or new.others:
-            plain_pairs = list(_pairs_of_manifest(old, new, _paths_in(before), _paths_in(after), revision))
-            pairs += (*plain_pairs, *_pairs_of_variants(old, new, plain_pairs))
+            base = head
+        if base.others or head.others:
+            plain_pairs = list(
+                _pairs_of_manifest(base, head, _paths_in(base_inventory), _paths_in(head_inventory), revision)
+            )
+            pairs += (*plain_pairs, *_pairs_of_variants(base, head, plain_pairs))
     return pairs
 
 
 def _pairs_of_manifest(
     base: Productions, head: Productions, base_paths: Sequence[str], head_paths: Sequence[str], revision: Revision
 ) -> Iterator[ProductionPair]:
-    """Yield the pairs of one manifest's old and new productions: kept, renamed, removed or added.
+    """Yield the pairs of one manifest's base and head environments: kept, renamed, removed or added.
 
-    The default comparison has paired the first production of each revision. That pair is left out if it is right.
+    The default comparison has paired the primary environment of each revision. That pair is left out if it is right.
     """
     names = _names_of_both(base, head)
     # A folder is listed only while it repeats another one, so a name that is not listed may be there all the same.
@@ -59,20 +61,20 @@ def _pairs_of_manifest(
     existing_in_head = {*head.names, *(production_of(path, names) for path in head_paths)}
     added = [name for name in head.names if name and name not in existing_in_base]
     manifests = (base.manifest, head.manifest)
-    first = base.first
+    primary = base.first
     for name in base.names:
-        is_first = name == first
+        is_primary = name == primary
         successor = name if name in existing_in_head else _successor(name, added, names, revision)
-        if successor is None and is_first and head.first not in base.others:
+        if successor is None and is_primary and head.first not in base.others:
             successor = head.first  # a new name in first place is taken for a rename
         added = [other for other in added if other != successor]
-        if is_first and successor is None:
-            first = head.first  # the next one takes its place
+        if is_primary and successor is None:
+            primary = head.first  # the next one takes its place
             yield ProductionPair(manifests, before=name, after=None, names=names)
         elif name == base.first and successor not in head.others:
             added = [other for other in added if other != head.first]  # the default comparison covers this pair
         else:
-            yield ProductionPair(manifests, name, successor, names, is_first)
+            yield ProductionPair(manifests, name, successor, names, is_primary)
     for name in head.names:
         if name in added:
             yield ProductionPair(manifests, before=None, after=name, names=names)
@@ -89,15 +91,15 @@ def _pairs_of_variants(
     """
     names = _names_of_both(base, head)
     manifests = (base.manifest, head.manifest)
-    new_names = {base.first: head.first} if head.variants else {}
-    new_names |= {pair.before: pair.after for pair in pairs if pair.before and pair.after}
+    head_names = {base.first: head.first} if head.variants else {}
+    head_names |= {pair.before: pair.after for pair in pairs if pair.before and pair.after}
     removed = {pair.before for pair in pairs if pair.after is None}
     added = {pair.after for pair in pairs if pair.before is None}
     unpaired = list(head.variants)
     # A folder is listed only while it repeats another one, so a variant that is not listed may be there all the same.
     for variant in base.variants:
-        folder = new_names.get(variant.folder, variant.folder)
-        environment = new_names.get(variant.environment, variant.environment)
+        folder = head_names.get(variant.folder, variant.folder)
+        environment = head_names.get(variant.environment, variant.environment)
         successor = Variant(folder, environment)
         exists_unlisted = successor.folder not in head.names and variant.folder not in removed
         is_kept = successor in head.variants or exists_unlisted
@@ -113,7 +115,7 @@ def _names_of_both(base: Productions, head: Productions) -> tuple[str, ...]:
 
 
 def _successor(name: str, added: Sequence[str], names: Sequence[str], revision: Revision) -> str | None:
-    """Return the added production that has most of the lines of a removed one, or None."""
+    """Return the added environment that has most of the lines of a removed one, or None."""
     if not added:
         return None
     base_lines: set[str] = set()
@@ -135,7 +137,7 @@ def _paths_in(inventory: Contents) -> list[str]:
 
 
 def is_touched(pair: ProductionPair, revision: Revision, verdicts: Mapping[str, FileVerdict]) -> bool:
-    """Return whether the change may affect this production environment.
+    """Return whether the change may affect this environment.
 
     It is unaffected only if every changed file deploys nothing or belongs to another environment.
     """
@@ -144,23 +146,23 @@ def is_touched(pair: ProductionPair, revision: Revision, verdicts: Mapping[str, 
     choice = choose_production(Choice(), pair.name, pair.names)
     for path in revision.changed:
         name = revision.from_root(path)
-        # A path may name two productions, a folder and an environment. It is then for both.
+        # A path may name two environments, a folder and an environment. It is then for both.
         named_in_path = production_of(name, (choice.production, *choice.other_productions))
         if named_in_path == choice.production and not name.endswith(word_list("ending of a document")):
             return True
-        # Another production's file is shared if its name is part of this one's: `prod-us` may use `values-prod.yaml`.
+        # Another environment's file is shared if its name is part of this one's: `prod-us` may use `values-prod.yaml`.
         is_shared = named_in_path is None or (named_in_path in basename(name) and named_in_path in str(pair.after))
         if is_shared and _may_deploy(path, revision, verdicts.get(path)):
             return True
     return False
 
 
-def _may_deploy(path: str, revision: Revision, verdict_of_first: FileVerdict | None) -> bool:
-    """Return whether a changed file may be read by a further production, even if the first does not know it."""
+def _may_deploy(path: str, revision: Revision, primary_verdict: FileVerdict | None) -> bool:
+    """Return whether a changed file may be read by an additional environment, even if the primary one doesn't."""
     name = revision.from_root(path)
-    if verdict_of_first is not None:
-        # "other-environment" may mean a second production, unless the path names a stage such as `dev` or `tests`.
-        return verdict_of_first.status != "other-environment" or not _names_stage(name)
+    if primary_verdict is not None:
+        # "other-environment" may mean an additional environment, unless the path names a stage such as `dev`.
+        return primary_verdict.status != "other-environment" or not _names_stage(name)
     # JSON files are mostly for other tools.
     is_data = name.endswith(word_list("ending of a deployment file")) and not name.endswith(".json")
     # A template can read each file of its chart.

@@ -28,11 +28,11 @@ class SuppressionDiff:
 
         for name in self._change.context.changed:
             for ignore in written_ignores(self._file(name).head):
-                if ignore.text not in self._old_comment_lines:
+                if ignore.text not in self._base_comment_lines:
                     yield name, ignore
 
     @cached_property
-    def _old_comment_lines(self) -> str:
+    def _base_comment_lines(self) -> str:
         """Return the base lines with archlint comments of all changed files, so that a moved comment is not new."""
         files = map(self._file, self._change.context.changed)
         return "\n".join(line for file in files for line in file.base if "archlint:" in line)

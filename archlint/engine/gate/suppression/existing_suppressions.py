@@ -32,7 +32,7 @@ def _with_narrowed_suppressions(report: Report, new_findings: NewFindings) -> Re
         if finding.suppressed is None:
             return finding
         change = new_findings.change
-        shown = _without_shared_acceptance(_without_existing_ignore(finding, change), change)
+        shown = _without_shared_suppression(_without_existing_ignore(finding, change), change)
         return shown if shown is not finding and new_findings.is_new(shown) else finding
 
     findings = tuple(map(narrowed, report.findings))
@@ -41,25 +41,25 @@ def _with_narrowed_suppressions(report: Report, new_findings: NewFindings) -> Re
 
 def _without_existing_ignore(finding: ReportedFinding, change: RevisionPair) -> ReportedFinding:
     """Return the finding unsuppressed if it is only covered by an existing ignore that was meant for another risk."""
-    accepted = finding.suppressed
-    if accepted is None or accepted.by != "inline" or accepted.is_new:
+    suppression = finding.suppressed
+    if suppression is None or suppression.by != "inline" or suppression.is_new:
         return finding
-    base = change.matching_as_written.base_finding_of.get(finding.fingerprint)
-    was_suppressed = base is not None and base.suppressed is not None
+    base_finding = change.matching_as_written.base_finding_of.get(finding.fingerprint)
+    was_suppressed = base_finding is not None and base_finding.suppressed is not None
     duplicates_new_write = _duplicates_another_write(finding, change)
     if was_suppressed and not duplicates_new_write:
         return finding
 
-    is_ignored_from_other_place = accepted.is_extended
+    is_ignored_from_other_place = suppression.is_extended
     if is_ignored_from_other_place:
         return _unsuppressed(finding, "ignored", change)
-    was_meant_for_other_risk = duplicates_new_write or _shares_line_with_old_finding(finding, change)
+    was_meant_for_other_risk = duplicates_new_write or _shares_line_with_base_finding(finding, change)
     if not was_meant_for_other_risk:
         return finding
 
     # A second ignore on that line has the identity of the first, so only its text shows that it is new.
     if reason := _new_reason_at(finding, change):
-        return replace(finding, suppressed=replace(accepted, reason=reason, is_new=True))
+        return replace(finding, suppressed=replace(suppression, reason=reason, is_new=True))
     return _unsuppressed(finding, "ignored", change)
 
 
@@ -69,7 +69,7 @@ def _duplicates_another_write(finding: ReportedFinding, change: RevisionPair) ->
     return any(affected.is_write for affected in change.matching_as_written.newly_affected(finding))
 
 
-def _shares_line_with_old_finding(finding: ReportedFinding, change: RevisionPair) -> bool:
+def _shares_line_with_base_finding(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the finding's line in a manifest already had another finding of this check.
 
     That may be for another item of a list in brackets, or for another fault that is reported at the same field.
@@ -107,24 +107,28 @@ def _unsuppressed(finding: ReportedFinding, label: str, change: RevisionPair, ad
     return replace(finding, suppressed=None, evidence=evidence, hint=f"{finding.hint} {advice}".strip())
 
 
-def _without_shared_acceptance(finding: ReportedFinding, change: RevisionPair) -> ReportedFinding:
+def _without_shared_suppression(finding: ReportedFinding, change: RevisionPair) -> ReportedFinding:
     """Unsuppress a new finding whose existing ignore or waiver is shared with other environments or projects."""
-    accepted = finding.suppressed
-    if accepted is None or not accepted.shared_in or finding.fingerprint in change.matching_as_written.base_finding_of:
+    suppression = finding.suppressed
+    if (
+        suppression is None
+        or not suppression.shared_in
+        or finding.fingerprint in change.matching_as_written.base_finding_of
+    ):
         return finding
-    production = change.head.report.scope.sites[finding.system].production
-    if accepted.by == "waiver":
-        if accepted.is_new:
+    environment = change.head.report.scope.sites[finding.system].production
+    if suppression.by == "waiver":
+        if suppression.is_new:
             return finding
         label = "waived"
-        advice = f"To suppress it here too, add '{production or 'production'}' to the waiver's `productions`."
+        advice = f"To suppress it here too, add '{environment or 'production'}' to the waiver's `productions`."
     else:
         if change.context.request.allow_new_ignores and change.analysis(SuppressionDiff).adds_reason(
-            accepted.shared_in, accepted.reason
+            suppression.shared_in, suppression.reason
         ):
-            return replace(finding, suppressed=replace(accepted, is_new=True))
+            return replace(finding, suppressed=replace(suppression, is_new=True))
         label = "ignored"
-        advice = f"The ignore in {accepted.shared_in} doesn't extend to new findings."
+        advice = f"The ignore in {suppression.shared_in} doesn't extend to new findings."
     return _unsuppressed(finding, label, change, advice)
 
 
@@ -133,7 +137,7 @@ def _with_followed_suppressions(report: Report, change: RevisionPair) -> Report:
     matching = change.matching_as_written
     findings = report.findings
     if report.newly_accepted:
-        findings = tuple(_as_accepted_before(finding, matching) for finding in findings)
+        findings = tuple(_with_base_suppression(finding, matching) for finding in findings)
     if unused := _newly_unused(findings, matching):
         findings = _with_displaced_suppressions(findings, unused, matching)
         findings = _with_unused_as_info(findings, change.base.report, matching)
@@ -149,20 +153,26 @@ def _with_displaced_suppressions(
     """
     unused_names = {(finding.system, suppressed_name(finding)) for finding in unused}
 
-    def with_old_acceptance(finding: ReportedFinding) -> ReportedFinding:
-        base = _accepted_at_other_component(finding, matching)
-        if base is None or finding.suppressed or is_worse_for_gate(finding, base):
+    def with_displaced_suppression(finding: ReportedFinding) -> ReportedFinding:
+        base_finding = _suppressed_at_other_component(finding, matching)
+        if base_finding is None or finding.suppressed or is_worse_for_gate(finding, base_finding):
             return finding
-        is_still_written = any((finding.system, name) in unused_names for name in base.names)
-        return replace(finding, suppressed=base.suppressed) if is_still_written else finding
+        is_still_written = any((finding.system, name) in unused_names for name in base_finding.names)
+        return replace(finding, suppressed=base_finding.suppressed) if is_still_written else finding
 
-    return tuple(map(with_old_acceptance, findings))
+    return tuple(map(with_displaced_suppression, findings))
 
 
-def _accepted_at_other_component(finding: ReportedFinding, matching: FindingMatches) -> ReportedFinding | None:
-    """Return the accepted base finding on the same failure domain, if it was reported at another component."""
-    base = matching.base_finding_of.get(finding.fingerprint) if Trait.FAILURE_DOMAIN in finding.traits else None
-    return base if base is not None and base.suppressed is not None and base.component != finding.component else None
+def _suppressed_at_other_component(finding: ReportedFinding, matching: FindingMatches) -> ReportedFinding | None:
+    """Return the suppressed base finding on the same failure domain, if it was reported at another component."""
+    base_finding = matching.base_finding_of.get(finding.fingerprint) if Trait.FAILURE_DOMAIN in finding.traits else None
+    return (
+        base_finding
+        if base_finding is not None
+        and base_finding.suppressed is not None
+        and base_finding.component != finding.component
+        else None
+    )
 
 
 def _newly_unused(findings: Iterable[ReportedFinding], matching: FindingMatches) -> list[ReportedFinding]:
@@ -171,19 +181,19 @@ def _newly_unused(findings: Iterable[ReportedFinding], matching: FindingMatches)
     return [finding for finding in unused if finding.fingerprint not in matching.base_finding_of]
 
 
-def _as_accepted_before(finding: ReportedFinding, matching: FindingMatches) -> ReportedFinding:
+def _with_base_suppression(finding: ReportedFinding, matching: FindingMatches) -> ReportedFinding:
     """Give the finding back its base suppression if its ignore comment only seems new.
 
     That is so if the comment has moved, or was added at another place with the same cause.
     """
-    base = matching.base_finding_of.get(finding.fingerprint)
-    if finding.suppressed is None or base is None or is_worse_for_gate(finding, base):
+    base_finding = matching.base_finding_of.get(finding.fingerprint)
+    if finding.suppressed is None or base_finding is None or is_worse_for_gate(finding, base_finding):
         return finding
-    # A new ignore for a further place decides nothing on the places that were accepted before.
-    is_for_other_place = finding.suppressed.is_extended and base.suppressed is not None
-    is_same_ignore = is_for_other_place or replace(finding.suppressed, is_new=False) == base.suppressed
+    # A new ignore for a further place decides nothing on the places that were suppressed before.
+    is_for_other_place = finding.suppressed.is_extended and base_finding.suppressed is not None
+    is_same_ignore = is_for_other_place or replace(finding.suppressed, is_new=False) == base_finding.suppressed
     if is_same_ignore and finding.suppressed.by == "inline":
-        return replace(finding, suppressed=base.suppressed)
+        return replace(finding, suppressed=base_finding.suppressed)
     return finding
 
 
@@ -192,21 +202,29 @@ def _with_unused_as_info(
 ) -> tuple[ReportedFinding, ...]:
     """Downgrade the findings on newly unused ignores and waivers to info, if their risk is gone or has moved."""
     unused = _newly_unused(findings, matching)
-    displaced = filter(None, (_accepted_at_other_component(finding, matching) for finding in findings))
-    gone_or_moved = (*_no_longer_accepted(base_report, matching), *displaced)
+    displaced = filter(None, (_suppressed_at_other_component(finding, matching) for finding in findings))
+    gone_or_moved = (*_no_longer_suppressed(base_report, matching), *displaced)
     # An ignore or waiver may name a check, or a finding's key such as a limit.
-    obsolete_names = {name for base in gone_or_moved for name in (*base.names, base.key)}
+    obsolete_names = {name for base_finding in gone_or_moved for name in (*base_finding.names, base_finding.key)}
     lowered = {id(finding) for finding in unused if suppressed_name(finding) in obsolete_names}
     return tuple(replace(finding, severity=INFO) if id(finding) in lowered else finding for finding in findings)
 
 
-def _no_longer_accepted(base_report: Report, matching: FindingMatches) -> Iterator[ReportedFinding]:
-    """Yield the accepted findings that are gone, or whose subject has another name or manifest now."""
-    accepted = (base for base in base_report.findings if base.suppressed and base.suppressed.by in ("inline", "waiver"))
-    for base in (*accepted, *base_report.subsumed):
-        place = base.system, route_steps(base.path)
-        if matching.is_gone(base) or matching.has_moved(base) or matching.pairing.moved(*place) != place:
-            yield base
+def _no_longer_suppressed(base_report: Report, matching: FindingMatches) -> Iterator[ReportedFinding]:
+    """Yield the suppressed findings that are gone, or whose subject has another name or manifest now."""
+    suppressed = (
+        base_finding
+        for base_finding in base_report.findings
+        if base_finding.suppressed and base_finding.suppressed.by in ("inline", "waiver")
+    )
+    for base_finding in (*suppressed, *base_report.subsumed):
+        place = base_finding.system, route_steps(base_finding.path)
+        if (
+            matching.is_gone(base_finding)
+            or matching.has_moved(base_finding)
+            or matching.pairing.moved(*place) != place
+        ):
+            yield base_finding
 
 
 def suppressed_name(unused: ReportedFinding) -> str:

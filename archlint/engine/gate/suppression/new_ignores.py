@@ -57,18 +57,18 @@ class ChangeSuppressions:
         """Return how a new ignore or waiver with a reason suppresses the finding. None without --allow-new-ignores."""
         if not self._request.allow_new_ignores:
             return None
-        for suppression in self._acceptances_of(finding):
-            if _has_reason(suppression, finding):
-                return _redact_reason(suppression.suppression, finding)
+        for added in self._added_for(finding):
+            if _has_reason(added, finding):
+                return _redact_reason(added.suppression, finding)
         return None
 
     def remembered(self, finding: ReportedFinding) -> Iterator[EvidenceRow]:
         """Yield an evidence row if a new ignore or waiver names the finding but does not count."""
-        if any(self._acceptances_of(finding)):
+        if any(self._added_for(finding)):
             yield not_counted_row("ignored", "not-exact" if self._request.allow_new_ignores else "not-allowed")
 
     def needed_ignore(self, finding: ReportedFinding) -> NeededIgnore | None:
-        """Return the ignore that would accept a new finding, or None if no ignore can."""
+        """Return the ignore that would suppress a new finding, or None if no ignore can."""
         if not self._request.allow_new_ignores or not self._can_be_ignored(finding):
             return None
         # An ignore that names its subject may go in any changed file, so it needs no line.
@@ -90,7 +90,7 @@ class ChangeSuppressions:
         return self._change.head.report.codes_visiting(*ACCEPTANCE_SUBJECTS)
 
     def _line_for_ignore(self, finding: ReportedFinding) -> tuple[str, int]:
-        """Return the file and line above which an ignore accepts the finding, and as few others as possible."""
+        """Return the file and line above which an ignore suppresses the finding, and as few others as possible."""
         # A finding that affects another team was moved to its edit. An ignore at its original line holds in later runs.
         if finding.elsewhere and finding.ignorable_at:
             return finding.ignorable_at[0]
@@ -113,47 +113,41 @@ class ChangeSuppressions:
         written_lines = self._change.context.file(finding.file).replaced
         return finding.place.line not in written_lines
 
-    def _acceptances_of(self, finding: ReportedFinding) -> Iterator[_NewSuppression]:
+    def _added_for(self, finding: ReportedFinding) -> Iterator[_NewSuppression]:
         """Yield the new ignores and waivers of the finding's check that are on its line or name its subject."""
         # These findings may have no line for a comment. All others are left to ordinary ignores and waivers.
         may_be_named = finding.code in self._codes_of_change_checks or finding.elsewhere or takes_no_comment(finding)
         if not may_be_named:
             return
-        for suppression in self._acceptances:
-            is_on_line = not finding.is_removed and (finding.file, finding.place.line) in suppression.lines
-            if finding.names.isdisjoint(suppression.checks):
+        for added in self._added:
+            is_on_line = not finding.is_removed and (finding.file, finding.place.line) in added.lines
+            if finding.names.isdisjoint(added.checks):
                 continue
-            accepted_exposure = suppression.suppression.at
+            accepted_exposure = added.suppression.at
             if has_worsened(finding.exposure, accepted_exposure):
                 continue
-            if suppression.suppression.by == "inline" and Trait.NOT_IGNORABLE in finding.traits:
+            if added.suppression.by == "inline" and Trait.NOT_IGNORABLE in finding.traits:
                 continue
-            if is_on_line or (
-                _subject_pattern(finding).search(suppression.text) and self._reaches(suppression, finding)
-            ):
-                yield suppression
+            if is_on_line or (_subject_pattern(finding).search(added.text) and self._reaches(added, finding)):
+                yield added
 
-    def _reaches(self, suppression: _NewSuppression, finding: ReportedFinding) -> bool:
-        """Return whether an ignore or a waiver is for the finding's project and production. Names repeat in others."""
-        if suppression.file == finding.file and not suppression.environments:
+    def _reaches(self, added: _NewSuppression, finding: ReportedFinding) -> bool:
+        """Return whether an ignore or a waiver is for the finding's project and environment. Names repeat in others."""
+        if added.file == finding.file and not added.environments:
             return True
         report = self._change.head.report
         sites = report.scope.own_sites
         site = sites.get(report.deciding_system(finding))
         if site is None:  # the change has removed its system
             return True
-        if _owner_of(suppression.file, site, sites.values()) is not site:
+        if _owner_of(added.file, site, sites.values()) is not site:
             return False
-        is_waiver = suppression.suppression.by == "waiver"
-        reach = (
-            SuppressionScope(productions=suppression.environments)
-            if is_waiver
-            else reach_of_file(suppression.file, site)
-        )
+        is_waiver = added.suppression.by == "waiver"
+        reach = SuppressionScope(productions=added.environments) if is_waiver else reach_of_file(added.file, site)
         return reach.covers(site)
 
     @cached_property
-    def _acceptances(self) -> list[_NewSuppression]:
+    def _added(self) -> list[_NewSuppression]:
         """Return all ignore comments and waivers that the change adds."""
         return [*self._new_comments(), *self._new_waivers()]
 
@@ -170,9 +164,9 @@ class ChangeSuppressions:
                 reason = str(waiver.get("reason", ""))
                 suppression = Suppressed("waiver", reason, str(waiver["until"]), is_new=True, at=waiver.get("at"))
                 text = f"{waiver.get('path', '')} {reason}"
-                productions = tuple(waiver.get("productions", ()))
+                environments = tuple(waiver.get("productions", ()))
                 checks = (str(waiver["check"]),)
-                yield _NewSuppression(checks, text, suppression, snapshot.document.name, (), productions)
+                yield _NewSuppression(checks, text, suppression, snapshot.document.name, (), environments)
 
 
 def _owner_of(file: str, site: Site, sites: Iterable[Site]) -> Site:
@@ -218,9 +212,9 @@ def _subject_pattern(finding: ReportedFinding) -> re.Pattern[str]:
     return re.compile(f"{start_of_name}({any_name}){end_of_name}")
 
 
-def _has_reason(suppression: _NewSuppression, finding: ReportedFinding) -> bool:
+def _has_reason(added: _NewSuppression, finding: ReportedFinding) -> bool:
     """Return whether the text of an ignore or a waiver says more than the subject's name and the placeholder."""
-    return re.findall(r"\w+", _subject_pattern(finding).sub("", suppression.text)) not in ([], [PLACEHOLDER])
+    return re.findall(r"\w+", _subject_pattern(finding).sub("", added.text)) not in ([], [PLACEHOLDER])
 
 
 def _redact_reason(suppression: Suppressed, finding: ReportedFinding) -> Suppressed:

@@ -1,6 +1,6 @@
 """Says what to write so that a stopped change passes in the next run.
 
-That run also shows what the accepted findings had replaced. So the ignores of those are named now.
+That run also shows what the suppressed findings had replaced. So the ignores of those are named now.
 """
 
 from __future__ import annotations
@@ -21,8 +21,8 @@ IgnoreFinder = Callable[[ReportedFinding], NeededIgnore | None]
 _SUGGESTED_IGNORE = Suppressed("inline", PLACEHOLDER, is_new=True)
 
 
-class _AcceptAll:
-    """A Suppressor that accepts each warning and error, as if its ignore were written."""
+class _SuppressAll:
+    """Suppresses each warning and error, as if its ignore were written."""
 
     def suppress(self, finding: ReportedFinding) -> Suppressed | None:
         return _SUGGESTED_IGNORE if finding.severity >= WARNING and finding.suppressed is None else None
@@ -33,13 +33,13 @@ class _AcceptAll:
 
 
 def with_needed_ignores(report: Report, suppressors: Sequence[Suppressor], ignore_for: IgnoreFinder) -> Report:
-    """Return the report of one production with the ignores that each stopping finding needs, also for what it hides.
+    """Return the report of one environment with the ignores that each stopping finding needs, also for what it hides.
 
     `suppressors` have already been applied to the report.
     """
     # Pretend that every warning and error is ignored. That uncovers the findings that these hide.
-    accepted = suppressed(report, [*suppressors, _AcceptAll()])
-    blocking = [finding for finding in accepted.findings if finding.suppressed is _SUGGESTED_IGNORE]
+    with_all_ignored = suppressed(report, [*suppressors, _SuppressAll()])
+    blocking = [finding for finding in with_all_ignored.findings if finding.suppressed is _SUGGESTED_IGNORE]
     shown = {finding.fingerprint for finding in report.findings}
     ignores = _fewest_ignores(blocking, shown, ignore_for)
 

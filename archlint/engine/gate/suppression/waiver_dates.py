@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 class WaiverDates:
-    """Compares the expiry dates of the waivers before and after a change."""
+    """Compares the expiry dates of the waivers in the base and in the head."""
 
     def __init__(self, change: RevisionPair) -> None:
         report = change.head.report
@@ -32,37 +32,41 @@ class WaiverDates:
         self.prolonged: list[DatedWaiver] = []
         self._replaced: list[DatedWaiver] = []
         for waiver in head_waivers:
-            base = self._predecessor(waiver, base_waivers.get(waiver.system, []), head_waivers)
-            if base is not None and base.until < waiver.until:
-                self.prolonged.append(replace(waiver, until_before=base.until))
-                self._replaced.append(base)
+            earlier = self._predecessor(waiver, base_waivers.get(waiver.system, []), head_waivers)
+            if earlier is not None and earlier.until < waiver.until:
+                self.prolonged.append(replace(waiver, until_before=earlier.until))
+                self._replaced.append(earlier)
         self.expired = [waiver for waiver in head_waivers if waiver.until < report.today.isoformat()]
 
-    def is_about_prolonged(self, base: ReportedFinding) -> bool:
+    def is_about_prolonged(self, earlier: ReportedFinding) -> bool:
         """Return whether a finding of the base revision is about the end of a waiver that the change prolongs."""
-        return any((base.system, base.path) == (waiver.system, waiver.route) for waiver in self._replaced)
+        return any((earlier.system, earlier.path) == (waiver.system, waiver.route) for waiver in self._replaced)
 
     def _predecessor(
         self, waiver: DatedWaiver, base_waivers: Sequence[DatedWaiver], head_waivers: Sequence[DatedWaiver]
     ) -> DatedWaiver | None:
         """Return the base waiver that `waiver` continues, or None if it is new or its expiry date is unchanged."""
-        same_check = [base for base in base_waivers if self._code(base) == self._code(waiver)]
-        same_scope = [base for base in same_check if (base.path, base.productions) == (waiver.path, waiver.productions)]
+        same_check = [earlier for earlier in base_waivers if self._code(earlier) == self._code(waiver)]
+        same_scope = [
+            earlier
+            for earlier in same_check
+            if (earlier.path, earlier.productions) == (waiver.path, waiver.productions)
+        ]
         if same_scope:
-            if any(base.until == waiver.until for base in same_scope):
+            if any(earlier.until == waiver.until for earlier in same_scope):
                 return None
-            return max(same_scope, key=lambda base: base.until)
+            return max(same_scope, key=lambda earlier: earlier.until)
 
         # The change may also have edited `path` or `productions`, so look for a similar waiver that was removed.
-        same_system = [head for head in head_waivers if head.system == waiver.system]
-        scopes_in_head = {(self._code(head), head.path, head.productions) for head in same_system}
+        same_system = [current for current in head_waivers if current.system == waiver.system]
+        scopes_in_head = {(self._code(current), current.path, current.productions) for current in same_system}
         candidates = []
-        for base in same_check:
-            if (self._code(base), base.path, base.productions) in scopes_in_head:
+        for earlier in same_check:
+            if (self._code(earlier), earlier.path, earlier.productions) in scopes_in_head:
                 continue
-            if _overlap(base.path, waiver.path) or base.reason == waiver.reason:
-                candidates.append(base)
-        return max(candidates, key=lambda base: base.until, default=None)
+            if _overlap(earlier.path, waiver.path) or earlier.reason == waiver.reason:
+                candidates.append(earlier)
+        return max(candidates, key=lambda earlier: earlier.until, default=None)
 
     def _code(self, waiver: DatedWaiver) -> str:
         """Return the code of the waiver's check, whether it names the code, the slug or a rule."""
