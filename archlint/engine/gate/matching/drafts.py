@@ -1,4 +1,4 @@
-"""The drafts of one system on both sides, and the new names that their deployment files give to its parts."""
+"""The drafts of one system in both revisions, and the head names that their deployment files give to its elements."""
 
 from __future__ import annotations
 
@@ -17,46 +17,46 @@ if TYPE_CHECKING:
 
 
 class DraftPair:
-    """Two versions of a system, each of which has a draft."""
+    """Two snapshots of a system, each of which has a draft."""
 
     def __init__(self, base: SystemSnapshot, head: SystemSnapshot) -> None:
         assert base.draft is not None
         assert head.draft is not None
-        self._old = base
-        self._new = head
-        self._old_addresses = base.draft.addresses
-        self._new_addresses = head.draft.addresses
+        self._base = base
+        self._head = head
+        self._base_addresses = base.draft.addresses
+        self._head_addresses = head.draft.addresses
         self.revisions = Revisions(DeployedRevision(base.draft).production, DeployedRevision(head.draft).production)
         self.traffic = traffic_of(self.revisions)
 
     def renames(self) -> dict[tuple[str, str], str]:
-        """Return the new name of each renamed part, by its namespace and its old name.
+        """Return the head name of each renamed element, by its namespace and its base name.
 
         If another component now has the name of a removed one, that gets `former-<name>`.
         """
-        base = self._old.data
-        head = self._new.data
-        new_names = pair_by_address(self._old_addresses, self._new_addresses, self.revisions)
-        new_names |= self._renamed_by_words(new_names)
-        reused_names = (name for name in new_names.values() if name in self._old_addresses and name not in new_names)
-        new_names |= {name: f"former-{name}" for name in reused_names}
-        new_flow_names = renamed_flows(base.get("flows", {}), head.get("flows", {}))
+        base = self._base.data
+        head = self._head.data
+        head_names = pair_by_address(self._base_addresses, self._head_addresses, self.revisions)
+        head_names |= self._renamed_by_words(head_names)
+        reused_names = (name for name in head_names.values() if name in self._base_addresses and name not in head_names)
+        head_names |= {name: f"former-{name}" for name in reused_names}
+        head_flow_names = renamed_flows(base.get("flows", {}), head.get("flows", {}))
         # An imported flow is named after its entry, so it is renamed together with that component.
-        new_flow_names |= {
-            drafted_flow(base_name): drafted_flow(name) for base_name, name in new_names.items() if base_name != name
+        head_flow_names |= {
+            drafted_flow(base_name): drafted_flow(name) for base_name, name in head_names.items() if base_name != name
         }
-        new_names |= pair_topics(base.get("brokers"), head.get("brokers"), new_names)
-        renames = {(COMPONENT, base_name): name for base_name, name in new_names.items() if base_name != name}
-        return renames | {("flows", base_name): name for base_name, name in new_flow_names.items()}
+        head_names |= pair_topics(base.get("brokers"), head.get("brokers"), head_names)
+        renames = {(COMPONENT, base_name): name for base_name, name in head_names.items() if base_name != name}
+        return renames | {("flows", base_name): name for base_name, name in head_flow_names.items()}
 
     def _renamed_by_words(self, paired: Mapping[str, str]) -> dict[str, str]:
-        """Return the new names of the removed components that no address pairs, found by similar names."""
-        removed = [name for name in self._old_addresses if name not in paired and name not in self._new_addresses]
+        """Return the head names of the removed components that no address pairs, found by similar names."""
+        removed = [name for name in self._base_addresses if name not in paired and name not in self._head_addresses]
         if not removed:
             return {}
-        used_names = {*paired.values(), *self._old_addresses}
+        used_names = {*paired.values(), *self._base_addresses}
         guesses = self.revisions.after.guesses()
-        addresses = self._new_addresses.items()
+        addresses = self._head_addresses.items()
         added = [name for name, address in addresses if name not in used_names and address not in guesses]
-        base_kinds = {name: self._old.kinds.get(name) for name in removed}
-        return pair_by_words(base_kinds, {name: self._new.kinds.get(name) for name in added})
+        base_kinds = {name: self._base.kinds.get(name) for name in removed}
+        return pair_by_words(base_kinds, {name: self._head.kinds.get(name) for name in added})

@@ -1,4 +1,4 @@
-"""The named parts of systems, such as components, topics and flows, and the references between them."""
+"""The named elements of systems, such as components, topics and flows, and the references between them."""
 
 from __future__ import annotations
 
@@ -30,11 +30,11 @@ NAMESPACES: Mapping[str | int, str] = {
     "owner": "teams",
     "lock": "locks",
 }
-"""The keys whose values may name a part, each with the namespace of that part."""
+"""The keys whose values may name an element, each with the namespace of that element."""
 
 
 class ElementId(NamedTuple):
-    """A part of a system. `namespace` is COMPONENT or a section. A topic is a component named `broker/topic`."""
+    """An element of a system. `namespace` is COMPONENT or a section. A topic is a component named `broker/topic`."""
 
     system: str
     namespace: str
@@ -47,7 +47,7 @@ class ElementId(NamedTuple):
 
     @property
     def broker(self) -> ElementId | None:
-        """Return the broker of a topic, and None for any other part."""
+        """Return the broker of a topic, and None for any other element."""
         broker, _, topic = self.name.partition("/")
         return ElementId(self.system, self.namespace, broker) if topic else None
 
@@ -56,11 +56,11 @@ Located = Mapping[ElementId, tuple["SystemSnapshot", "Path"]]
 
 
 def elements_of(snapshot: SystemSnapshot) -> dict[ElementId, Path]:
-    """Return the path of each named part of a version, in the order of its manifest."""
-    return dict(_parts_with_paths(snapshot))
+    """Return the path of each named element of a snapshot, in the order of its manifest."""
+    return dict(_elements_with_paths(snapshot))
 
 
-def _parts_with_paths(snapshot: SystemSnapshot) -> Iterator[tuple[ElementId, Path]]:
+def _elements_with_paths(snapshot: SystemSnapshot) -> Iterator[tuple[ElementId, Path]]:
     for section in filter(NAMED_SECTIONS.__contains__, snapshot.merged):
         namespace = COMPONENT if section in COMPONENT_SECTIONS else section
         for name, fields in mappings_in(snapshot.merged[section]):
@@ -72,7 +72,7 @@ def _parts_with_paths(snapshot: SystemSnapshot) -> Iterator[tuple[ElementId, Pat
 
 
 def element_at(system: str, route: Route) -> ElementId | None:
-    """Return the innermost part that a route is in, or None if it is in none."""
+    """Return the innermost element that a route is in, or None if it is in none."""
     if len(route) < 2 or (route[0] != COMPONENT and route[0] not in NAMED_SECTIONS):
         return None
     namespace, name, *below = route
@@ -83,7 +83,7 @@ def element_at(system: str, route: Route) -> ElementId | None:
 
 
 def target_of(reference: str, namespace: str, snapshot: SystemSnapshot) -> ElementId:
-    """Return the part that a reference names. `a/b` is a topic if `a` is a component, or else in system `a`."""
+    """Return the element that a reference names. `a/b` is a topic if `a` is a component, or else in system `a`."""
     prefix, _, name = reference.partition("/")
     if not name:
         return ElementId(snapshot.name, namespace, reference)

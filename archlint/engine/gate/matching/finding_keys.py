@@ -1,6 +1,6 @@
-"""Compares findings by their risk: a rule and a subject, such as a workload, a call, a host or a limit.
+"""Compares findings by their `FindingKey`: a rule and a subject, such as a workload, a call, a host or a limit.
 
-The field, the name and the message are no part of a risk.
+The field, the name and the message are no part of that key.
 """
 
 from __future__ import annotations
@@ -43,12 +43,12 @@ class FindingKey:
 
     @property
     def is_on_repeated_item(self) -> bool:
-        """Return whether it is about a further list item with the same name, such as the second call `db#2`."""
+        """Return whether it is about an additional list item with the same name, such as the second call `db#2`."""
         return any("#" in step for step in self.subject)
 
 
 def key_of(finding: ReportedFinding, pair: SystemPair | None = None) -> FindingKey:
-    """Return the risk that a finding is about. For a base finding, `pair` translates its names to the head's."""
+    """Return the key of a finding. For a base finding, `pair` translates its names to the head's."""
     system = pair.name if pair else finding.system
     route = route_steps(finding.path)
     if pair is not None:
@@ -81,26 +81,28 @@ def _subject_route(finding: ReportedFinding, route: Route) -> Route:
     return route[:4] if is_in_topic else route[:2]
 
 
-def without_name_of_domain(risk: FindingKey) -> FindingKey:
-    """Return the risk of a zone, region or host keyed by its component and the kind of domain, without its name."""
-    if not risk.is_of_domain:
-        return risk
-    component_route = risk.field[:2]
-    domain_kind, _, _ = risk.key.partition(" ")  # "zone" for "zone eu-1a"
-    return FindingKey(risk.system, risk.rule, component_route, key=domain_kind, field=(), is_of_domain=True)
+def without_name_of_domain(finding_key: FindingKey) -> FindingKey:
+    """Return the key for a zone, region or host with its component and the kind of domain, without its name."""
+    if not finding_key.is_of_domain:
+        return finding_key
+    component_route = finding_key.field[:2]
+    domain_kind, _, _ = finding_key.key.partition(" ")  # "zone" for "zone eu-1a"
+    return FindingKey(
+        finding_key.system, finding_key.rule, component_route, key=domain_kind, field=(), is_of_domain=True
+    )
 
 
-def is_worse_for_gate(finding: ReportedFinding, base: ReportedFinding) -> bool:
-    """Return whether a finding is worse than the old finding of the same risk.
+def is_worse_for_gate(finding: ReportedFinding, base_finding: ReportedFinding) -> bool:
+    """Return whether a finding is worse than the base finding with the same key.
 
     Unlike `is_worse`, this allows for edits that move a risk to another check, override a default or add uncertainty.
     """
-    if finding.code != base.code:
-        return finding.severity > base.severity  # each check has its own measure of exposure
-    if _may_rest_on_default(base) and has_less_exposure(finding, base):
+    if finding.code != base_finding.code:
+        return finding.severity > base_finding.severity  # each check has its own measure of exposure
+    if _may_rest_on_default(base_finding) and has_less_exposure(finding, base_finding):
         return False  # raising a default makes the value certain, which alone turns a warning into an error
     is_less_certain = _may_rest_on_default(finding) or finding.is_doubted
-    return AcceptedLevel.of(base).outgrown_by(finding, even_if_milder=is_less_certain)
+    return AcceptedLevel.of(base_finding).outgrown_by(finding, even_if_milder=is_less_certain)
 
 
 def _may_rest_on_default(finding: ReportedFinding) -> bool:
@@ -128,11 +130,11 @@ def _limit_of(finding: ReportedFinding) -> Route:
     return _CONNECTIONS if is_of_connections or finding.limit_kind == "connections" else (finding.key,)
 
 
-def has_more_room(finding: ReportedFinding, base: ReportedFinding) -> bool:
-    """Return whether a finding is further from its limit than the old finding on the same limit."""
+def has_more_room(finding: ReportedFinding, base_finding: ReportedFinding) -> bool:
+    """Return whether a finding is further from its limit than the base finding on the same limit."""
     # The stages ascend: growth will reach the limit, it is near, it is exceeded.
-    steps_back = _LIMIT_STAGES[base.limit_kind] - _LIMIT_STAGES[finding.limit_kind]
-    return steps_back > 0 or (steps_back == 0 and has_less_exposure(finding, base))
+    steps_back = _LIMIT_STAGES[base_finding.limit_kind] - _LIMIT_STAGES[finding.limit_kind]
+    return steps_back > 0 or (steps_back == 0 and has_less_exposure(finding, base_finding))
 
 
 def is_margin_of(finding: ReportedFinding, overload: ReportedFinding) -> bool:
@@ -161,55 +163,55 @@ def _is_shared_host(finding: ReportedFinding) -> bool:
     return Trait.FAILURE_DOMAIN in finding.traits and finding.key.startswith("host ")
 
 
-def _may_be_one_risk(finding: ReportedFinding, base: ReportedFinding) -> bool:
+def _may_be_one_risk(finding: ReportedFinding, base_finding: ReportedFinding) -> bool:
     """Return whether two findings are one risk, if they are about the same host."""
     if Trait.WHOLE_HOST in finding.traits:
-        return finding.selector == base.selector
+        return finding.selector == base_finding.selector
     # A host that runs one component is reported as a single instance, and one that runs more as a failure domain.
     if _is_shared_host(finding):
-        return _is_single_instance(base)
-    return _is_single_instance(finding) and _is_shared_host(base)
+        return _is_single_instance(base_finding)
+    return _is_single_instance(finding) and _is_shared_host(base_finding)
 
 
-def is_same_outage(finding: ReportedFinding, base: ReportedFinding, pair: SystemPair) -> bool:
+def is_same_outage(finding: ReportedFinding, base_finding: ReportedFinding, pair: SystemPair) -> bool:
     """Return whether both findings report the outage of the same provider, possibly at different callers."""
-    if not _is_single_instance(finding) or finding.selector != base.selector or not finding.lost:
+    if not _is_single_instance(finding) or finding.selector != base_finding.selector or not finding.lost:
         return False
     steps_below_component = set(route_steps(finding.path)[2:])
     is_reported_at_link = not steps_below_component.isdisjoint(EDGE_KEYS)
-    return is_reported_at_link and finding.lost == tuple(map(pair.renamed, base.lost))
+    return is_reported_at_link and finding.lost == tuple(map(pair.renamed, base_finding.lost))
 
 
-def is_same_risk_of_host(finding: ReportedFinding, base: ReportedFinding, pair: SystemPair) -> bool:
-    """Return whether a new and an old finding are about the same risk of the same host."""
-    if not _may_be_one_risk(finding, base) or pair.base is None or pair.head is None:
+def is_same_risk_of_host(finding: ReportedFinding, base_finding: ReportedFinding, pair: SystemPair) -> bool:
+    """Return whether a head and a base finding are about the same risk of the same host."""
+    if not _may_be_one_risk(finding, base_finding) or pair.base is None or pair.head is None:
         return False
     base_hosts = _values_by_component(pair.base, "domains", "host")
-    hosts = _values_by_component(pair.head, "domains", "host")
-    host = hosts.get(finding.component)
-    if not isinstance(host, str) or host == "none" or host != base_hosts.get(base.component):
+    head_hosts = _values_by_component(pair.head, "domains", "host")
+    host = head_hosts.get(finding.component)
+    if not isinstance(host, str) or host == "none" or host != base_hosts.get(base_finding.component):
         return False
     if Trait.WHOLE_HOST in finding.traits:
         return True
 
     # One finding is on a single instance, and the other on the host that several components share.
-    is_about_this_host = f"host {host}" in (finding.key, base.key)
-    on_host = {name for name in hosts if hosts[name] == host}
+    is_about_this_host = f"host {host}" in (finding.key, base_finding.key)
+    on_host = {name for name in head_hosts if head_hosts[name] == host}
     formerly_on_host = {pair.renamed(name) for name in base_hosts if base_hosts[name] == host}
     host_gains_components = bool(on_host - formerly_on_host)
     if not is_about_this_host or host_gains_components:
         return False
     if _is_shared_host(finding):
         return True
-    # A single instance is only the old risk if the change didn't scale the component to get there.
+    # A single instance is only the existing risk if the change didn't scale the component to get there.
     return _instances(pair.base, finding.component) == _instances(pair.head, finding.component)
 
 
 def _instances(snapshot: SystemSnapshot, component: str) -> list[object]:
-    """Return the `replicas` and the `nodes` of a component in this version."""
+    """Return the `replicas` and the `nodes` of a component in this snapshot."""
     return [_values_by_component(snapshot, field).get(component) for field in ("replicas", "nodes")]
 
 
 def _values_by_component(snapshot: SystemSnapshot, *field: str) -> Mapping[str, object]:
-    """Return the value of one field for each component of the version."""
+    """Return the value of one field for each component of the snapshot."""
     return {name: value_at(snapshot.data, (section, name, *field)) for name, (section, _) in snapshot.kinds.items()}

@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from archlint.engine.gate.matching.successors import Place
     from archlint.engine.gate.spread.newly_affected import Affected
 
-_Risks = list[tuple[FindingKey, ReportedFinding]]
+_KeyedFindings = list[tuple[FindingKey, ReportedFinding]]
 _IDENTITIES: tuple[Callable[[FindingKey], Hashable], ...] = (
     lambda risk: risk,
     # The field is only where a finding stands: `replicas` becomes `replicas.min`.
@@ -45,121 +45,122 @@ _PREFERENCES: tuple[Callable[[ReportedFinding, ReportedFinding], bool], ...] = (
     lambda finding, before: not is_worse_for_gate(finding, before),
     lambda finding, before: True,
 )
-"""Among several findings of one risk, match first those that are unchanged, and last those that got worse."""
+"""Among several findings with one key, match first those that are unchanged, and last those that got worse."""
 
 
 class FindingMatches:
     """The matches between the findings of two revisions. Suppressed and subsumed findings are matched too.
 
-    `old` has the old finding by the fingerprint of the new one. `gone` are the old findings without a match.
+    `base_finding_of` has the base finding by the fingerprint of the head finding. `unmatched_base` are the base
+    findings without a match.
     """
 
     def __init__(self, base: RevisionSnapshot, head: RevisionSnapshot, pairing: ElementPairing | None = None) -> None:
-        self._before = base
-        self._after = head
+        self._base = base
+        self._head = head
         self.pairing = pairing or ElementPairing(base, head)
         self._pair_between = cache(partial(SystemPair, self.pairing))
         self.base_finding_of: dict[str, ReportedFinding] = {}
         base_findings = base.report.with_subsumed
-        base_risks = [(key_of(finding, self.pair_of(finding)), finding) for finding in base_findings]
-        self._unmatched = {id(finding): (risk, finding) for risk, finding in base_risks}
+        keyed_base = [(key_of(finding, self.pair_of(finding)), finding) for finding in base_findings]
+        self._unmatched = {id(finding): (key, finding) for key, finding in keyed_base}
         self._moved: set[int] = set()
         self._predecessors: dict[str, list[ReportedFinding]] = {}
-        head_risks = [(key_of(finding), finding) for finding in head.report.with_subsumed]
+        keyed_head = [(key_of(finding), finding) for finding in head.report.with_subsumed]
 
         # Start with exact matches. The later steps allow for renames, shared hosts, moved work and traffic switches.
         for identity in _IDENTITIES:
-            self._match(head_risks, identity)
+            self._match(keyed_head, identity)
         if self.pairing.has_renames:
-            self._match(head_risks, self._without_changed_names)
-        self._match_hosts([finding for _, finding in head_risks])
-        if base_risks and head_risks and self.pairing.may_move_work:
-            self._match_moved_work(base_risks, head_risks)
-        self._match_split_sends(base_risks, head_risks)
+            self._match(keyed_head, self._without_changed_names)
+        self._match_hosts([finding for _, finding in keyed_head])
+        if keyed_base and keyed_head and self.pairing.may_move_work:
+            self._match_moved_work(keyed_base, keyed_head)
+        self._match_split_sends(keyed_base, keyed_head)
         if self.pairing.moves_traffic:
             self._match_standbys(base_findings, head.report.with_subsumed)
         self.unmatched_base = [finding for finding in base.report.findings if self.is_gone(finding)]
 
-    def _match(self, head_risks: _Risks, identity: Callable[[FindingKey], Hashable]) -> None:
-        """Match the unmatched findings of both sides that have the same `identity`, one to one."""
+    def _match(self, keyed_head: _KeyedFindings, identity: Callable[[FindingKey], Hashable]) -> None:
+        """Match the unmatched findings of both revisions that have the same `identity`, one to one."""
         candidates: dict[Hashable, list[ReportedFinding]] = {}
-        for risk, base in self._unmatched.values():
-            candidates.setdefault(identity(risk), []).append(base)
+        for key, base in self._unmatched.values():
+            candidates.setdefault(identity(key), []).append(base)
         # The preferences go from strict to loose: unchanged findings pair first, and those that got worse last.
         for fits in _PREFERENCES:
-            for risk, finding in head_risks:
+            for key, finding in keyed_head:
                 if finding.fingerprint in self.base_finding_of:
                     continue
-                unmatched = (base for base in candidates.get(identity(risk), ()) if id(base) in self._unmatched)
+                unmatched = (base for base in candidates.get(identity(key), ()) if id(base) in self._unmatched)
                 if match := next((base for base in unmatched if fits(finding, base)), None):
                     self.base_finding_of[finding.fingerprint] = match
                     del self._unmatched[id(match)]
 
-    def _without_changed_names(self, risk: FindingKey) -> FindingKey:
-        """Return the risk without its field and with renamed parts masked, so that it is equal across a rename."""
-        return replace(risk, key=self.pairing.without_changed_names(risk.key), field=())
+    def _without_changed_names(self, finding_key: FindingKey) -> FindingKey:
+        """Return the key without its field and with renamed elements masked, so that it is equal across a rename."""
+        return replace(finding_key, key=self.pairing.without_changed_names(finding_key.key), field=())
 
     def _match_hosts(self, head_findings: list[ReportedFinding]) -> None:
         """Match the remaining findings on a host or provider, even if another check or component now reports them."""
-        for risk, base in list(self._unmatched.values()):
-            if not may_be_of_host(base):
+        for key, base_finding in list(self._unmatched.values()):
+            if not may_be_of_host(base_finding):
                 continue
             unmatched = (
                 finding
                 for finding in head_findings
-                if finding.system == risk.system and finding.fingerprint not in self.base_finding_of
+                if finding.system == key.system and finding.fingerprint not in self.base_finding_of
             )
-            pair = self.pair(risk.system)
+            pair = self.pair(key.system)
             for finding in unmatched:
-                if is_same_outage(finding, base, pair) or is_same_risk_of_host(finding, base, pair):
-                    self.base_finding_of[finding.fingerprint] = base
-                    del self._unmatched[id(base)]
+                if is_same_outage(finding, base_finding, pair) or is_same_risk_of_host(finding, base_finding, pair):
+                    self.base_finding_of[finding.fingerprint] = base_finding
+                    del self._unmatched[id(base_finding)]
                     break
 
-    def _match_moved_work(self, base_risks: _Risks, head_risks: _Risks) -> None:
+    def _match_moved_work(self, keyed_base: _KeyedFindings, keyed_head: _KeyedFindings) -> None:
         """Match the findings on a moved link or replaced component with those on its successor, even many to one."""
         from archlint.engine.gate.matching.successors import Successors
 
         successors = Successors(self.pairing)
-        # A finding's key may name the old or the new component, so keys are compared with those names masked.
+        # A finding's key may name the base or the head component, so keys are compared with those names masked.
         masks = dict.fromkeys(successors.names, "*")
 
-        def identity(risk: FindingKey, place: Place) -> Hashable:
-            return place, risk.rule, replace_names(self._without_changed_names(risk).key, masks)
+        def identity(key: FindingKey, place: Place) -> Hashable:
+            return place, key.rule, replace_names(self._without_changed_names(key).key, masks)
 
         head_findings: dict[Hashable, list[ReportedFinding]] = {}
-        for risk, finding in head_risks:
-            head_findings.setdefault(identity(risk, (risk.system, risk.subject)), []).append(finding)
+        for key, finding in keyed_head:
+            head_findings.setdefault(identity(key, (key.system, key.subject)), []).append(finding)
 
-        def successors_of(risk: FindingKey, base_finding: ReportedFinding) -> list[ReportedFinding]:
-            successor = successors.full_successor_of(risk.system, risk.subject)
-            findings = head_findings.get(identity(risk, successor), []) if successor else []
+        def successors_of(key: FindingKey, base_finding: ReportedFinding) -> list[ReportedFinding]:
+            successor = successors.full_successor_of(key.system, key.subject)
+            findings = head_findings.get(identity(key, successor), []) if successor else []
             if findings or not self.is_gone(base_finding):
                 return findings
-            # If the work is split, the finding only carries over when exactly one of the new parts has it.
-            places = successors.partial_successors_of(risk.system, risk.subject)
-            findings = [finding for place in places for finding in head_findings.get(identity(risk, place), ())]
+            # If the work is split, the finding only carries over when exactly one of the partial successors has it.
+            places = successors.partial_successors_of(key.system, key.subject)
+            findings = [finding for place in places for finding in head_findings.get(identity(key, place), ())]
             return findings if len(findings) == 1 else []
 
         inherited: dict[str, tuple[ReportedFinding, list[ReportedFinding]]] = {}
-        for risk, base in base_risks:
-            for finding in successors_of(risk, base):
+        for key, predecessor in keyed_base:
+            for finding in successors_of(key, predecessor):
                 _, predecessors = inherited.setdefault(finding.fingerprint, (finding, []))
-                predecessors.append(base)
+                predecessors.append(predecessor)
         for finding, predecessors in inherited.values():
             self._inherit(finding, predecessors)
 
-    def _match_split_sends(self, base_risks: _Risks, head_risks: _Risks) -> None:
+    def _match_split_sends(self, keyed_base: _KeyedFindings, keyed_head: _KeyedFindings) -> None:
         """Match the findings on calls or publishes to one target that the change splits or merges."""
-        unmatched = [risk for risk, finding in head_risks if finding.fingerprint not in self.base_finding_of]
-        unmatched += (risk for risk, _ in self._unmatched.values())
-        unmatched_rules = {risk.rule for risk in unmatched}
+        unmatched = [key for key, finding in keyed_head if finding.fingerprint not in self.base_finding_of]
+        unmatched += (key for key, _ in self._unmatched.values())
+        unmatched_rules = {key.rule for key in unmatched}
         # A split or merge needs a second send to one target, such as `calls[db#2]`, in either revision.
-        if not any(risk.rule in unmatched_rules and risk.is_on_repeated_item for risk, _ in (*base_risks, *head_risks)):
+        if not any(key.rule in unmatched_rules and key.is_on_repeated_item for key, _ in (*keyed_base, *keyed_head)):
             return
         from archlint.engine.gate.matching.split_sends import redistributed
 
-        for finding, predecessors in redistributed(self.pairing, base_risks, head_risks):
+        for finding, predecessors in redistributed(self.pairing, keyed_base, keyed_head):
             self._inherit(finding, predecessors)
 
     def _match_standbys(
@@ -174,9 +175,9 @@ class FindingMatches:
         for finding in head_findings:
             if predecessors := own_predecessors(finding, base_findings, self.pairing):
                 self._inherit(finding, predecessors)
-        for base in base_findings:
-            if is_on_standby(base, self.pairing):
-                self._unmatched.pop(id(base), None)
+        for base_finding in base_findings:
+            if is_on_standby(base_finding, self.pairing):
+                self._unmatched.pop(id(base_finding), None)
 
     def _inherit(self, finding: ReportedFinding, predecessors: list[ReportedFinding]) -> None:
         """Match a head finding with one of the base findings whose risk it takes over, and mark those as moved.
@@ -218,17 +219,17 @@ class FindingMatches:
         affected = set(self.newly_affected(finding))
         return affected.intersection(self._spreads.in_trial(trial, finding)) if affected and self._spreads else set()
 
-    def has_joined_other_outage(self, base: ReportedFinding) -> bool:
-        """Return whether an old finding is gone only because its component moved into another single host or zone."""
-        if Trait.FAILURE_DOMAIN not in base.traits or self._spreads is None:
+    def has_joined_other_outage(self, base_finding: ReportedFinding) -> bool:
+        """Return whether a base finding is gone only because its component moved into another single host or zone."""
+        if Trait.FAILURE_DOMAIN not in base_finding.traits or self._spreads is None:
             return False
-        return base.fingerprint in self._spreads.merged_outages
+        return base_finding.fingerprint in self._spreads.merged_outages
 
     @cached_property
     def _spreads(self) -> Spreads | None:
         """Return the analysis of which flows and writes existing findings newly affect, or None if none can."""
-        base = self._before
-        head = self._after
+        base = self._base
+        head = self._head
         if base.has_systems_of(head) and not head.request.is_what_if:
             return None
         if not any(
@@ -242,35 +243,35 @@ class FindingMatches:
         return Spreads(self.pairing, self._matches_of, self.unmatched_base)
 
     def _matches_of(self, finding: ReportedFinding) -> Sequence[ReportedFinding]:
-        """Return the base findings of the same risk. After a merge of components there are several."""
-        base = self.base_finding_of.get(finding.fingerprint)
-        return self._predecessors.get(finding.fingerprint) or ([base] if base else [])
+        """Return the base findings with the same key. After a merge of components there are several."""
+        base_finding = self.base_finding_of.get(finding.fingerprint)
+        return self._predecessors.get(finding.fingerprint) or ([base_finding] if base_finding else [])
 
-    def is_gone(self, base: ReportedFinding) -> bool:
-        """Return whether an old finding has no match in the head revision."""
-        return id(base) in self._unmatched
+    def is_gone(self, base_finding: ReportedFinding) -> bool:
+        """Return whether a base finding has no match in the head revision."""
+        return id(base_finding) in self._unmatched
 
-    def has_moved(self, base: ReportedFinding) -> bool:
-        """Return whether an old finding has gone over to a moved link, or to what replaces its component."""
-        return id(base) in self._moved
+    def has_moved(self, base_finding: ReportedFinding) -> bool:
+        """Return whether a base finding has gone over to a moved link, or to what replaces its component."""
+        return id(base_finding) in self._moved
 
-    def has_eased(self, base: ReportedFinding) -> bool:
-        """Return whether the head revision has the old finding with less exposure."""
-        head_findings = self._after.report.with_subsumed
+    def has_eased(self, base_finding: ReportedFinding) -> bool:
+        """Return whether the head revision has the base finding with less exposure."""
+        head_findings = self._head.report.with_subsumed
         return any(
-            self.base_finding_of.get(finding.fingerprint) is base and has_less_exposure(finding, base)
+            self.base_finding_of.get(finding.fingerprint) is base_finding and has_less_exposure(finding, base_finding)
             for finding in head_findings
         )
 
     def base_findings_of(self, system: str, component: str) -> list[ReportedFinding]:
-        """Return the old findings on a component, given the new names of its system and of itself."""
-        return self._old_by_component.get((system, component), [])
+        """Return the base findings on a component, given the head names of its system and of itself."""
+        return self._base_by_component.get((system, component), [])
 
     @cached_property
-    def _old_by_component(self) -> dict[tuple[str, str], list[ReportedFinding]]:
-        """Return the old findings by the new names of their system and component."""
+    def _base_by_component(self) -> dict[tuple[str, str], list[ReportedFinding]]:
+        """Return the base findings by the head names of their system and component."""
         groups: dict[tuple[str, str], list[ReportedFinding]] = {}
-        for finding in self._before.report.findings:
+        for finding in self._base.report.findings:
             pair = self.pair_of(finding)
             groups.setdefault((pair.name, pair.renamed(finding.component)), []).append(finding)
         return groups

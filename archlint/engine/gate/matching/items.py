@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 
 class PairedItem(NamedTuple):
-    """One item on both sides, or on one. Its steps are as routes have them: `db`, `db#2`, or "" without a name."""
+    """One item in both revisions, or in one. Its steps are as routes have them: `db`, `db#2`, or "" without a name."""
 
     base: FieldValue | None
     head: FieldValue | None
@@ -29,10 +29,10 @@ def pair_items(
 
     Items pair if they have a target or a name in common. Of several, those with the most equal values pair first.
     """
-    old_index_by_new = _partners(base, head, renamed)
+    base_index_by_head = _partners(base, head, renamed)
     # A step is an item's name in a route: `db`, or `db#2` for the second item of that name.
     base_steps = list(_steps([item_name(item.data) or "" for item in base]))
-    removed = [index for index in range(len(base)) if index not in old_index_by_new.values()]
+    removed = [index for index in range(len(base)) if index not in base_index_by_head.values()]
     names = [item_name(item.data) or "" for item in head]
     # A removed item is numbered after those that stay, so that no two have the same step.
     for index in removed:
@@ -40,7 +40,7 @@ def pair_items(
         names.append(renamed(base_name) if base_name else "")
     steps = list(_steps(names))
     for index, item in enumerate(head):
-        base_index = old_index_by_new.get(index)
+        base_index = base_index_by_head.get(index)
         if base_index is None:
             yield PairedItem(base=None, head=item, base_step="", step=steps[index])
         else:
@@ -83,12 +83,14 @@ def _is_link(item: FieldValue) -> bool:
     return not item.inner.keys().isdisjoint(("to", "from", "on", "any_of"))
 
 
-def equal_values(old: FieldValue, new: FieldValue) -> float:
+def equal_values(base: FieldValue, head: FieldValue) -> float:
     """Return how many values two items share, plus a fraction for their shared keys as a tie-breaker."""
-    before = {keys: leaf.value for keys, leaf in old.leaves()}
-    after = {keys: leaf.value for keys, leaf in new.leaves()}
-    shared = before.keys() & after.keys()
-    return sum(before[keys] == after[keys] for keys in shared) + len(shared) / (len(before | after) + 1)
+    base_values = {keys: leaf.value for keys, leaf in base.leaves()}
+    head_values = {keys: leaf.value for keys, leaf in head.leaves()}
+    shared = base_values.keys() & head_values.keys()
+    return sum(base_values[keys] == head_values[keys] for keys in shared) + len(shared) / (
+        len(base_values | head_values) + 1
+    )
 
 
 def _steps(names: Sequence[str]) -> Iterator[str]:

@@ -53,7 +53,7 @@ class ComparedLink:
 
 
 class LinkDiff:
-    """The links that manifests declare. `old` has all those in the base, and `new` all those in the head.
+    """The links that manifests declare. `base` has all those in the base, and `head` all those in the head.
 
     A link is `lost` or `gained` if its holder has none to the same target in the other revision.
     """
@@ -64,12 +64,12 @@ class LinkDiff:
         self.head: list[ComparedLink] = []
         self.lost: list[ComparedLink] = []
         self.gained: list[ComparedLink] = []
-        base_parts = {pairing.head_element(base): base for base in pairing.base_elements}
-        for part in dict.fromkeys((*base_parts, *pairing.head_elements)):
-            if part.namespace == COMPONENT:
-                base = pairing.base_field(base_parts[part]) if part in base_parts else None
-                head = pairing.head_field(part) if part in pairing.head_elements else None
-                self._add_links(part, part.route, base, head)
+        base_elements = {pairing.head_element(base): base for base in pairing.base_elements}
+        for element in dict.fromkeys((*base_elements, *pairing.head_elements)):
+            if element.namespace == COMPONENT:
+                base = pairing.base_field(base_elements[element]) if element in base_elements else None
+                head = pairing.head_field(element) if element in pairing.head_elements else None
+                self._add_links(element, element.route, base, head)
 
     def _add_links(self, holder: ElementId, route: Route, base: FieldValue | None, head: FieldValue | None) -> None:
         """Add the links of a component, or of one of its operations."""
@@ -88,12 +88,12 @@ class LinkDiff:
                     if item.base is None:
                         self.gained.append(link)
         base_operations = _inner(base, "operations")
-        operations = _inner(head, "operations")
+        head_operations = _inner(head, "operations")
         for name in dict.fromkeys(
-            name for snapshot in (base_operations, operations) if snapshot for name in snapshot.inner
+            name for operations in (base_operations, head_operations) if operations for name in operations.inner
         ):
             self._add_links(
-                holder, (*route, "operations", name), _inner(base_operations, name), _inner(operations, name)
+                holder, (*route, "operations", name), _inner(base_operations, name), _inner(head_operations, name)
             )
 
 

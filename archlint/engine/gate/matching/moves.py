@@ -1,6 +1,6 @@
 """Finds where work goes if names do not show it: a moved call, a new provider, a split or a merge.
 
-`ElementPairing` says which parts are the same, one to one. What is left over is followed here, along the links.
+`ElementPairing` says which elements are the same, one to one. What is left over is followed here, along the links.
 """
 
 from __future__ import annotations
@@ -20,11 +20,11 @@ if TYPE_CHECKING:
     from archlint.engine.gate.snapshots.values import FieldValue
 
 _ROLES = {"datastores": "data", "caches": "data", "brokers": "messages", "networks": "traffic"}
-"""A link moves only between targets of one role. Services, jobs, externals and unknown parts share the rest."""
+"""A link moves only between targets of one role. Services, jobs, externals and unknown elements share the rest."""
 
 
 class Moves:
-    """The moved links of a change, and the components that take over work. Parts have their new names."""
+    """The moved links of a change, and the components that take over work. Elements have their head names."""
 
     def __init__(self, pairing: ElementPairing) -> None:
         self._pairing = pairing
@@ -76,14 +76,14 @@ class Moves:
         """Return the added components that are only reached through a link with `required: false`."""
         added = set(filter(self.is_added, self._pairing.head_elements))
         callers = Callers(self._pairing.head_elements)
-        return {part for part in added if callers.is_optional(part, added)}
+        return {element for element in added if callers.is_optional(element, added)}
 
     @cached_property
     def _removed_optional(self) -> set[ElementId]:
         """Return the removed components that were only reached through a link with `required: false`."""
-        removed = {base for part, base in self.base_elements.items() if self.is_removed(part)}
+        removed = {base for element, base in self.base_elements.items() if self.is_removed(element)}
         callers = Callers(self._pairing.base_elements)
-        return {part for part in removed if callers.is_optional(part, removed)}
+        return {element for element in removed if callers.is_optional(element, removed)}
 
     def _follow_entries(self) -> None:
         """Follow each flow that now enters at another component."""
@@ -93,7 +93,7 @@ class Moves:
                 base = _entry_of(pairing.base_field(base_flow))
                 head = _entry_of(pairing.head_field(flow))
                 if base and head:
-                    self._add_taker(pairing.head_element(base), head)
+                    self._add_successor(pairing.head_element(base), head)
 
     def _follow_links(self, may_be_same: Callable[[ComparedLink, ComparedLink], bool]) -> None:
         """Pair the lost links with the gained links that may be the same, and note who takes over from whom."""
@@ -110,10 +110,10 @@ class Moves:
             best = _most_similar(base, links)
             if len(best) == 1:
                 best_matches[base] = best[0]
-        self._record_possible_takers(candidates, best_matches)
+        self._record_possible_successors(candidates, best_matches)
         self._record_moved_links(best_matches)
 
-    def _record_possible_takers(
+    def _record_possible_successors(
         self, candidates: dict[ComparedLink, list[ComparedLink]], best_matches: dict[ComparedLink, ComparedLink]
     ) -> None:
         """Record that each lost link's candidates may take over its work, unless both have a different best match."""
@@ -122,7 +122,7 @@ class Moves:
             for link in links:
                 both_match_others = base in best_matches and link != best_matches[base] and link in claimed
                 if not both_match_others:
-                    self._add_takers(base, link)
+                    self._add_successors(base, link)
 
     def _record_moved_links(self, best_matches: dict[ComparedLink, ComparedLink]) -> None:
         """Record that each lost link has moved to its best match among the gained links."""
@@ -164,7 +164,7 @@ class Moves:
         return head.holder in self.successors.get(base.holder, ()) and self._has_same_role(base, head)
 
     def _goes_to_provider(self, base: ComparedLink, head: ComparedLink) -> bool:
-        """Return whether the same caller may now use a provider or another system in place of the old target."""
+        """Return whether the same caller may now use a provider or another system in place of the base target."""
         # A component of an unchanged manifest, and so of another system, has the section "".
         is_outside = self._section(head.target) in ("externals", "")
         return is_outside and base.holder == head.holder and base.has_access_of(head)
@@ -192,7 +192,7 @@ class Moves:
                     and self._is_same_work_at_successor(base, link)
                     and self._allowed_successors(base, [link])
                 ):
-                    self._add_takers(base, link)
+                    self._add_successors(base, link)
 
     def _follow_dropped_stores(self) -> None:
         """Follow a removed datastore's work to one that its callers already used. Such a merge adds no link."""
@@ -208,42 +208,42 @@ class Moves:
             if not candidates and len(remaining) == 1:
                 candidates = remaining
             for link in self._allowed_successors(base, candidates):
-                self._add_takers(base, link)
+                self._add_successors(base, link)
 
     def _is_to_store(self, link: ComparedLink) -> bool:
         return self._section(link.target) == "datastores"
 
-    def _add_takers(self, base: ComparedLink, head: ComparedLink) -> None:
+    def _add_successors(self, base: ComparedLink, head: ComparedLink) -> None:
         """Record that the caller and the target of `head` take over work from those of `base`."""
-        self._add_taker(base.holder, head.holder)
+        self._add_successor(base.holder, head.holder)
         for target in base.targets:
             if target not in head.targets:
-                self._add_taker(target, head.target)
+                self._add_successor(target, head.target)
 
-    def _add_taker(self, base: ElementId, head: ElementId) -> None:
+    def _add_successor(self, base: ElementId, head: ElementId) -> None:
         """Record that `head` takes over work from `base`. For two topics, record the same for their brokers."""
         if base != head and head not in self.successors.setdefault(base, []):
             self.successors[base].append(head)
         if base.broker and head.broker:
-            self._add_taker(base.broker, head.broker)
+            self._add_successor(base.broker, head.broker)
 
-    def _section(self, part: ElementId) -> str:
+    def _section(self, element: ElementId) -> str:
         """Return the section of a component in either revision, or "" if it is in a manifest that is unchanged."""
-        if part.broker:
+        if element.broker:
             return "brokers"
-        located = self._pairing.head_elements.get(part) or self._pairing.base_elements.get(
-            self.base_elements.get(part, part)
+        located = self._pairing.head_elements.get(element) or self._pairing.base_elements.get(
+            self.base_elements.get(element, element)
         )
         if not located:
             return ""
         _, path = located
         return str(path[0])
 
-    def is_added(self, part: ElementId) -> bool:
-        return part in self._pairing.head_elements and part not in self.base_elements
+    def is_added(self, element: ElementId) -> bool:
+        return element in self._pairing.head_elements and element not in self.base_elements
 
-    def is_removed(self, part: ElementId) -> bool:
-        return part in self.base_elements and part not in self._pairing.head_elements
+    def is_removed(self, element: ElementId) -> bool:
+        return element in self.base_elements and element not in self._pairing.head_elements
 
 
 def _most_similar(link: ComparedLink, others: Sequence[ComparedLink]) -> list[ComparedLink]:

@@ -18,28 +18,28 @@ def is_optional(link: FieldValue) -> bool:
 class Callers:
     """The callers of each component in one revision. A flow counts as a caller of its entry and its networks."""
 
-    def __init__(self, parts: Located) -> None:
+    def __init__(self, elements: Located) -> None:
         self._links: dict[ElementId, list[tuple[ElementId, FieldValue]]] = {}
-        for caller, (snapshot, path) in parts.items():
+        for caller, (snapshot, path) in elements.items():
             field = field_at(snapshot, path)
             links = (field,) if caller.namespace == "flows" else _links_in(field)
             for link in links:
                 for target in _targets_of(link):
                     self._links.setdefault(target, []).append((caller, link))
 
-    def links_to(self, part: ElementId) -> list[tuple[ElementId, FieldValue]]:
+    def links_to(self, element: ElementId) -> list[tuple[ElementId, FieldValue]]:
         """Return each link to a component, with its caller."""
-        return self._links.get(part, [])
+        return self._links.get(element, [])
 
-    def requiring(self, part: ElementId) -> set[ElementId]:
+    def requiring(self, element: ElementId) -> set[ElementId]:
         """Return the callers with a required link to a component."""
-        return {caller for caller, link in self.links_to(part) if not is_optional(link)}
+        return {caller for caller, link in self.links_to(element) if not is_optional(link)}
 
-    def is_optional(self, part: ElementId, through: Container[ElementId]) -> bool:
+    def is_optional(self, element: ElementId, through: Container[ElementId]) -> bool:
         """Return whether every path to a component has an optional link. Only callers in `through` are followed."""
-        # Walk up the required links. Reaching a part that has no callers, or isn't in `through`, shows a required path.
-        seen = {part}
-        pending = [part]
+        # Walk up the required links. Reaching an element without callers, or not in `through`, shows a required path.
+        seen = {element}
+        pending = [element]
         for current in pending:
             if current not in through or not self.links_to(current):
                 return False

@@ -1,4 +1,4 @@
-"""Maps each system and named part in the base to its counterpart in the head, following renames and moves."""
+"""Maps each system and named element in the base to its counterpart in the head, following renames and moves."""
 
 from __future__ import annotations
 
@@ -36,9 +36,9 @@ _SYSTEM_PREFIX = re.compile(r"(?<![A-Za-z0-9_.-])[A-Za-z0-9_.-]+/")
 
 
 class ElementPairing:
-    """The pairs of systems and parts between two sides. Only the manifests that differ are read for it.
+    """The pairs of systems and elements between two snapshots. Only the manifests that differ are read for it.
 
-    `old` and `new` have the versions of these, by the name of their system.
+    `base_systems` and `head_systems` have the snapshots of these, by the name of their system.
     """
 
     def __init__(self, base: RevisionSnapshot, head: RevisionSnapshot) -> None:
@@ -50,15 +50,15 @@ class ElementPairing:
         self.renamed_others = dict(head.request.others.renamed)
         self.drafts = cache(self._pair_drafts)
         self.paired_items = cache(self._pair_items)
-        self.base_field = cache(lambda part: field_at(*self.base_elements[part]))
-        self.head_field = cache(lambda part: field_at(*self.head_elements[part]))
+        self.base_field = cache(lambda element: field_at(*self.base_elements[element]))
+        self.head_field = cache(lambda element: field_at(*self.head_elements[element]))
         self._renamed: dict[ElementId, ElementId] = {}
         self._replaced_by_successor: set[ElementId] = set()
         self.traffic: dict[str, TrafficChange] = {}
-        """How the change moves traffic in each system, by its new name."""
+        """How the change moves traffic in each system, by its head name."""
         self.standbys: dict[ElementId, ElementId] = {}
-        """The base part of each service that remains after a successor has taken over its traffic."""
-        self._pair_parts()
+        """The base element of each service that remains after a successor has taken over its traffic."""
+        self._pair_elements()
         for base_name in self.base_systems:
             self._follow_traffic(base_name)
 
@@ -80,15 +80,15 @@ class ElementPairing:
 
     @cached_property
     def base_elements(self) -> Located:
-        return _located_parts(self.base_systems)
+        return _located_elements(self.base_systems)
 
     @cached_property
     def head_elements(self) -> Located:
-        return _located_parts(self.head_systems)
+        return _located_elements(self.head_systems)
 
     @cached_property
     def former(self) -> dict[ElementId, ElementId]:
-        """Return the base part of each head part that has one."""
+        """Return the base element of each head element that has one."""
         pairs = ((self.head_element(base), base) for base in self.base_elements)
         return self.standbys | {head: base for head, base in pairs if head in self.head_elements}
 
@@ -102,51 +102,51 @@ class ElementPairing:
 
     @cached_property
     def may_move_work(self) -> bool:
-        """Return whether the change removes a part or a reference from a manifest. Most changes only add."""
-        for old, (snapshot, path) in self.base_elements.items():
-            new = self.head_element(old)
-            if not snapshot.is_written or self.is_unchanged(old, new):
+        """Return whether the change removes an element or a reference from a manifest. Most changes only add."""
+        for base, (base_snapshot, base_path) in self.base_elements.items():
+            head = self.head_element(base)
+            if not base_snapshot.is_written or self.is_unchanged(base, head):
                 continue
-            if new not in self.head_elements:
+            if head not in self.head_elements:
                 return True
-            new_version, new_path = self.head_elements[new]
-            before = references_in(value_at(snapshot.merged, path), snapshot)
-            after = references_in(value_at(new_version.merged, new_path), new_version)
-            lost_references = Counter((key, self.head_element(target)) for key, target in before) - Counter(after)
+            head_snapshot, head_path = self.head_elements[head]
+            in_base = references_in(value_at(base_snapshot.merged, base_path), base_snapshot)
+            in_head = references_in(value_at(head_snapshot.merged, head_path), head_snapshot)
+            lost_references = Counter((key, self.head_element(target)) for key, target in in_base) - Counter(in_head)
             if lost_references:
                 return True
         return False
 
-    def is_declared(self, new: ElementId) -> bool:
-        """Return whether a part of the head comes from a changed manifest rather than from deployment files."""
-        return new in self.head_elements and _is_declared(new, self.head_elements)
+    def is_declared(self, head: ElementId) -> bool:
+        """Return whether an element of the head comes from a changed manifest rather than from deployment files."""
+        return head in self.head_elements and _is_declared(head, self.head_elements)
 
     def renames_in(self, base_system: str) -> Iterator[tuple[ElementId, ElementId]]:
-        """Yield each part of a base system that gets another name, with what it becomes."""
+        """Yield each element of a base system that gets another name, with what it becomes."""
         return (
             (base, head)
             for base, head in self._renamed.items()
             if base.system == base_system and base.name != head.name
         )
 
-    def is_replacement(self, old: ElementId, new: ElementId) -> bool:
-        """Return whether two paired parts are different components, rather than one component under two names."""
-        if old.namespace != COMPONENT:
+    def is_replacement(self, base: ElementId, head: ElementId) -> bool:
+        """Return whether two paired elements are different components, rather than one component under two names."""
+        if base.namespace != COMPONENT:
             return False
-        before = self.base_field(old)
-        after = self.head_field(new)
-        _, base_technology = before.snapshot.resolved_kind(old.name)
-        _, head_technology = after.snapshot.resolved_kind(new.name)
-        providers = {field.inner["provider"].value for field in (before, after) if "provider" in field.inner}
-        duplicates_values = {field.data.get("duplicates") for field in (before, after)}
+        base_field = self.base_field(base)
+        head_field = self.head_field(head)
+        _, base_technology = base_field.snapshot.resolved_kind(base.name)
+        _, head_technology = head_field.snapshot.resolved_kind(head.name)
+        providers = {field.inner["provider"].value for field in (base_field, head_field) if "provider" in field.inner}
+        duplicates_values = {field.data.get("duplicates") for field in (base_field, head_field)}
         has_other_provider = len(providers) > 1
         handles_duplicates_differently = len(duplicates_values) > 1
-        if old in self._replaced_by_successor or base_technology != head_technology:
+        if base in self._replaced_by_successor or base_technology != head_technology:
             return True
         return has_other_provider or handles_duplicates_differently
 
-    def _pair_parts(self) -> None:
-        """Find the renamed parts: first from the deployment files, and then by similarity."""
+    def _pair_elements(self) -> None:
+        """Find the renamed elements: first from the deployment files, and then by similarity."""
         drafted_systems = set()
         for base_name in self.base_systems:
             system = self.head_name(base_name)
@@ -157,18 +157,22 @@ class ElementPairing:
         self._pair_by_similarity(drafted_systems)
 
     def _pair_by_similarity(self, drafted_systems: set[str]) -> None:
-        """Pair the remaining removed parts with added ones that resemble them."""
+        """Pair the remaining removed elements with added ones that resemble them."""
         paired = set(map(self.head_element, self.base_elements))
-        removed = [part for part in self.base_elements if self.head_element(part) not in self.head_elements]
-        added = [part for part in self.head_elements if part not in paired]
+        removed = [element for element in self.base_elements if self.head_element(element) not in self.head_elements]
+        added = [element for element in self.head_elements if element not in paired]
 
-        # In `drafted_systems`, the deployment files have settled the renames of all parts that they declare.
+        # In `drafted_systems`, the deployment files have settled the renames of all elements that they declare.
         removed = [
-            part
-            for part in removed
-            if self.head_element(part).system not in drafted_systems or _is_declared(part, self.base_elements)
+            element
+            for element in removed
+            if self.head_element(element).system not in drafted_systems or _is_declared(element, self.base_elements)
         ]
-        added = [part for part in added if part.system not in drafted_systems or _is_declared(part, self.head_elements)]
+        added = [
+            element
+            for element in added
+            if element.system not in drafted_systems or _is_declared(element, self.head_elements)
+        ]
         if removed and added:
             from archlint.engine.gate.matching.likeness import SimilarityMatcher
 
@@ -183,17 +187,17 @@ class ElementPairing:
         if system not in self.head_systems:
             return
 
-        def new_address(old: Address) -> Address:
-            namespace = "flows" if old.type == "flow" else COMPONENT
-            new = self._renamed.get(ElementId(base_name, namespace, old.name))
-            return replace(old, name=new.name) if new else old
+        def head_address(base: Address) -> Address:
+            namespace = "flows" if base.type == "flow" else COMPONENT
+            head = self._renamed.get(ElementId(base_name, namespace, base.name))
+            return replace(base, name=head.name) if head else base
 
         if drafts := self.drafts(base_name, system):
             self.traffic[system] = drafts.traffic
         else:
-            before = backends_of(self.base_systems[base_name].merged, {})
-            after = backends_of(self.head_systems[system].merged, {})
-            self.traffic[system] = TrafficChange(before, after, new_address)
+            base_backends = backends_of(self.base_systems[base_name].merged, {})
+            head_backends = backends_of(self.head_systems[system].merged, {})
+            self.traffic[system] = TrafficChange(base_backends, head_backends, head_address)
         for switch in self.traffic[system].switches:
             self._pair_switched_services(switch, base_name, system)
 
@@ -204,20 +208,20 @@ class ElementPairing:
         """
         base_active = ElementId(base_name, COMPONENT, switch.old.component)
         head_active = ElementId(system, COMPONENT, switch.new.component)
-        # The formerly active service is the standby now. If it was deleted, its old name is used.
-        new_standby = ElementId(system, COMPONENT, (switch.new_standby or switch.old).component)
+        # The formerly active service is the standby now. If it was deleted, its base name is used.
+        head_standby = ElementId(system, COMPONENT, (switch.new_standby or switch.old).component)
         if base_active.name != head_active.name:
             self._renamed[base_active] = head_active
             self._replaced_by_successor.add(base_active)
-        if new_standby == head_active:  # both are versions of one component
+        if head_standby == head_active:  # both are versions of one component
             return
         if switch.new_standby:
-            self.standbys[new_standby] = base_active
+            self.standbys[head_standby] = base_active
         if switch.old_standby and switch.old_standby.component != base_active.name:
-            self._renamed[ElementId(base_name, COMPONENT, switch.old_standby.component)] = new_standby
+            self._renamed[ElementId(base_name, COMPONENT, switch.old_standby.component)] = head_standby
 
     def head_element(self, base: ElementId) -> ElementId:
-        """Return what a base part is in the head revision. A removed one keeps its name."""
+        """Return what a base element is in the head revision. A removed one keeps its name."""
         if base in self._renamed:
             return self._renamed[base]
         if base.broker is not None:
@@ -225,8 +229,8 @@ class ElementPairing:
             return ElementId(broker.system, base.namespace, f"{broker.name}/{base.name.partition('/')[2]}")
         return ElementId(self.head_name(base.system), base.namespace, base.name)
 
-    def reference(self, text: str, namespace: str, snapshot: SystemSnapshot, new_system: str) -> str:
-        """Return a base reference as the system `new_system` must write it in the head, after renames and moves."""
+    def reference(self, text: str, namespace: str, snapshot: SystemSnapshot, head_system: str) -> str:
+        """Return a base reference as the system `head_system` must write it in the head, after renames and moves."""
         if not self.has_renames:
             return text
         base = target_of(text, namespace, snapshot)
@@ -238,20 +242,20 @@ class ElementPairing:
         has_system_prefix = base.name != text
 
         if is_in_own_system and base not in self.base_elements and base.broker not in self.base_elements:
-            # The text names no known part, so only its system prefix can change.
+            # The text names no known element, so only its system prefix can change.
             return qualified_name if has_system_prefix and head.system != base.system else text
         if is_in_own_system and has_system_prefix:
             return qualified_name  # keep the author's redundant prefix
-        return head.name if head.system == new_system else qualified_name
+        return head.name if head.system == head_system else qualified_name
 
-    def translated(self, data: Any, key: str | int, snapshot: SystemSnapshot, new_system: str) -> Any:
-        """Return a base value with each reference in it as the system `new_system` must write it now."""
+    def translated(self, data: Any, key: str | int, snapshot: SystemSnapshot, head_system: str) -> Any:
+        """Return a base value with each reference in it as the system `head_system` must write it now."""
         if isinstance(data, dict):
-            return {name: self.translated(inner, name, snapshot, new_system) for name, inner in data.items()}
+            return {name: self.translated(inner, name, snapshot, head_system) for name, inner in data.items()}
         if isinstance(data, list | tuple):
-            return [self.translated(item, key, snapshot, new_system) for item in data]
+            return [self.translated(item, key, snapshot, head_system) for item in data]
         if isinstance(data, str) and key in NAMESPACES:
-            return self.reference(data, NAMESPACES[key], snapshot, new_system)
+            return self.reference(data, NAMESPACES[key], snapshot, head_system)
         return data
 
     def moved(self, system: str, route: Route) -> tuple[str, Route]:
@@ -262,48 +266,48 @@ class ElementPairing:
         head = self.head_element(base)
         return head.system, (*head.route, *self._moved_below(base, head, route[len(base.route) :]))
 
-    def _moved_below(self, old: ElementId, new: ElementId, steps: Route) -> Route:
-        """Translate the route steps below a part from base to head, following renamed and renumbered list items."""
-        if len(steps) < 2 or old not in self.base_elements or self.is_unchanged(old, new):
+    def _moved_below(self, base: ElementId, head: ElementId, steps: Route) -> Route:
+        """Translate the route steps below an element from base to head, following renamed and renumbered list items."""
+        if len(steps) < 2 or base not in self.base_elements or self.is_unchanged(base, head):
             return steps
-        before: FieldValue | None = self.base_field(old)
-        after = self.head_field(new) if new in self.head_elements else None
+        base_field: FieldValue | None = self.base_field(base)
+        head_field = self.head_field(head) if head in self.head_elements else None
         moved = []
         for step in steps:
-            if before is not None and before.is_list:
-                items = self.paired_items(before, after, new.system)
+            if base_field is not None and base_field.is_list:
+                items = self.paired_items(base_field, head_field, head.system)
                 item = next((item for item in items if item.base and item.base_step == step), None)
                 if item:
-                    before = item.base
-                    after = item.head
+                    base_field = item.base
+                    head_field = item.head
                     step = item.step
                 else:
-                    before = None
-                    after = None
+                    base_field = None
+                    head_field = None
             else:
-                before = before.inner.get(step) if before else None
-                after = after.inner.get(step) if after else None
+                base_field = base_field.inner.get(step) if base_field else None
+                head_field = head_field.inner.get(step) if head_field else None
             moved.append(step)
         return tuple(moved)
 
     def is_unchanged(self, base: ElementId, head: ElementId) -> bool:
-        """Return whether a part needs no detailed comparison, because its data is equal and nothing was renamed."""
+        """Return whether an element needs no detailed comparison, because its data is equal and nothing was renamed."""
         if head in self.standbys:  # it counts as absent, and is compared when it gets traffic again
             return True
         if self.has_renames or head not in self.head_elements:
             return False
         return _as_written(*self.base_elements[base]) == _as_written(*self.head_elements[head])
 
-    def _pair_items(self, base: FieldValue | None, head: FieldValue | None, new_system: str) -> list[PairedItem]:
+    def _pair_items(self, base: FieldValue | None, head: FieldValue | None, head_system: str) -> list[PairedItem]:
         def renamed(text: str) -> str:
-            return self.reference(text, COMPONENT, base.snapshot, new_system) if base else text
+            return self.reference(text, COMPONENT, base.snapshot, head_system) if base else text
 
         base_items = base.items if base else []
         head_items = head.items if head else []
         return list(pair_items(base_items, head_items, renamed))
 
     def without_changed_names(self, key: str) -> str:
-        """Return the key of a finding with a `*` for each name that a renamed part has on either side.
+        """Return the key of a finding with a `*` for each name that a renamed element has in either revision.
 
         A key does not say whether it names a flow or a component, and may name the system too.
         """
@@ -316,7 +320,7 @@ class ElementPairing:
 
     @cached_property
     def _masks(self) -> dict[str, str]:
-        """Map the old and new name of each renamed part to `*`. A topic's name counts apart from its broker's."""
+        """Map the base and head name of each renamed element to `*`. A topic's name counts apart from its broker's."""
         names: list[str] = []
         for base, head in self._renamed.items():
             if base.name != head.name:
@@ -325,25 +329,27 @@ class ElementPairing:
 
 
 def _as_written(snapshot: SystemSnapshot, path: Path) -> str:
-    """Return a part's data and origins as text, so that 1 and true compare as different."""
+    """Return an element's data and origins as text, so that 1 and true compare as different."""
     # A topic's origins are on its broker.
     origins = value_at(snapshot.merged, (*path[:2], "origins")) if len(path) > 2 else None
     return repr((value_at(snapshot.merged, path), origins))
 
 
-def _located_parts(snapshots: Mapping[str, SystemSnapshot]) -> Located:
-    return {part: (snapshot, path) for snapshot in snapshots.values() for part, path in elements_of(snapshot).items()}
+def _located_elements(snapshots: Mapping[str, SystemSnapshot]) -> Located:
+    return {
+        element: (snapshot, path) for snapshot in snapshots.values() for element, path in elements_of(snapshot).items()
+    }
 
 
-def _is_declared(part: ElementId, parts: Located) -> bool:
-    snapshot, path = parts[part]
+def _is_declared(element: ElementId, elements: Located) -> bool:
+    snapshot, path = elements[element]
     return not snapshot.is_drafted(path)
 
 
 def _pair_systems(
     base: Mapping[str, SystemSnapshot], head: Mapping[str, SystemSnapshot], drafted: Mapping[str, str]
 ) -> dict[str, str]:
-    """Return the new name of each renamed system: it has the same manifest file, or mostly the same components."""
+    """Return the head name of each renamed system: it has the same manifest file, or mostly the same components."""
     renames = {base_name: name for base_name, name in drafted.items() if base_name != name}
     for is_same in (_is_same_file, _has_same_components):
         removed = [name for name in base if name not in head and name not in renames]
@@ -368,6 +374,6 @@ def _is_same_file(base: SystemSnapshot, head: SystemSnapshot) -> bool:
 
 
 def _has_same_components(base: SystemSnapshot, head: SystemSnapshot) -> bool:
-    """Return whether more than half of the components have the same name and kind in both versions."""
+    """Return whether more than half of the components have the same name and kind in both snapshots."""
     shared = base.kinds.items() & head.kinds.items()
     return 2 * len(shared) > max(len(base.kinds), len(head.kinds))

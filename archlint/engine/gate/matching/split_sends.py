@@ -18,15 +18,15 @@ if TYPE_CHECKING:
     from archlint.engine.gate.matching.pairing import ElementPairing
     from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
 
-_Risks = Iterable[tuple["FindingKey", "ReportedFinding"]]
+_KeyedFindings = Iterable[tuple["FindingKey", "ReportedFinding"]]
 
 
 def redistributed(
-    pairing: ElementPairing, base_risks: _Risks, head_risks: _Risks
+    pairing: ElementPairing, keyed_base: _KeyedFindings, keyed_head: _KeyedFindings
 ) -> Iterator[tuple[ReportedFinding, list[ReportedFinding]]]:
     """Yield each finding on a split or merged call or publish with its base findings, unless its traffic grows."""
-    base_groups = _by_risk_and_target(pairing.base, base_risks)
-    for key, group in _by_risk_and_target(pairing.head, head_risks).items():
+    base_groups = _by_key_and_target(pairing.base, keyed_base)
+    for key, group in _by_key_and_target(pairing.head, keyed_head).items():
         base_group = base_groups.get(key)
         if not base_group or len(base_group) == len(group):
             continue
@@ -37,8 +37,10 @@ def redistributed(
             yield from ((finding, list(base_group.values())) for finding in group.values())
 
 
-def _by_risk_and_target(snapshot: RevisionSnapshot, risks: _Risks) -> dict[Hashable, dict[Send, ReportedFinding]]:
-    """Group the findings on calls and publishes, so that `calls[db]` and `calls[db#2]` share one for each risk."""
+def _by_key_and_target(
+    snapshot: RevisionSnapshot, keyed_findings: _KeyedFindings
+) -> dict[Hashable, dict[Send, ReportedFinding]]:
+    """Group the findings on calls and publishes, so that `calls[db]` and `calls[db#2]` share one for each key."""
 
     @cache
     def sends_in(name: str) -> dict[str, Send]:
@@ -46,10 +48,10 @@ def _by_risk_and_target(snapshot: RevisionSnapshot, risks: _Risks) -> dict[Hasha
         return {route_of(send): send for send in system.sends} if system else {}
 
     groups: dict[Hashable, dict[Send, ReportedFinding]] = defaultdict(dict)
-    for risk, finding in risks:
+    for finding_key, finding in keyed_findings:
         system, route = finding.subject
         if send := sends_in(system).get(route):
-            unnumbered_route = tuple(step.partition("#")[0] for step in risk.subject)
-            group_key = (risk.system, risk.rule, risk.key, unnumbered_route, pace_of(send))
+            unnumbered_route = tuple(step.partition("#")[0] for step in finding_key.subject)
+            group_key = (finding_key.system, finding_key.rule, finding_key.key, unnumbered_route, pace_of(send))
             groups[group_key][send] = finding
     return groups

@@ -1,4 +1,4 @@
-"""Finds, for the matched findings of two sides, the flows and writes that each has spread to."""
+"""Finds, for the matched findings of two revisions, the flows and writes that each has spread to."""
 
 from __future__ import annotations
 
@@ -26,26 +26,26 @@ _Findings = Sequence["ReportedFinding"]
 class Spreads:
     """The flows and writes that existing findings newly affect.
 
-    `matches_of` returns the base findings that match a head finding, and `gone` are those without a match.
+    `matches_of` returns the base findings that match a head finding, and `unmatched_base` are those without a match.
     """
 
     def __init__(
-        self, pairing: ElementPairing, matches_of: Callable[[ReportedFinding], _Findings], gone: _Findings
+        self, pairing: ElementPairing, matches_of: Callable[[ReportedFinding], _Findings], unmatched_base: _Findings
     ) -> None:
         self._pairing = pairing
         self._matches_of = matches_of
-        self._gone = gone
-        self._before = BlastRadius(pairing.base.analyses)
-        self._after = BlastRadius(pairing.head.analyses)
+        self._unmatched_base = unmatched_base
+        self._base = BlastRadius(pairing.base.analyses)
+        self._head = BlastRadius(pairing.head.analyses)
         self._radius_in = cache(BlastRadius)
-        self._compared_with = cache(lambda head: NewlyAffected(self._before, head, self._new_name))
+        self._compared_with = cache(lambda head: NewlyAffected(self._base, head, self._head_name))
 
     @cached_property
     def by_fingerprint(self) -> dict[str, tuple[Affected, ...]]:
         """Return what each finding newly affects. That includes the findings it subsumes."""
         with remembering():
             findings = self._pairing.head.report.with_subsumed
-            return {finding.fingerprint: self._spread_of(finding, self._after) for finding in findings}
+            return {finding.fingerprint: self._spread_of(finding, self._head) for finding in findings}
 
     def in_trial(self, trial: Analyses, finding: ReportedFinding) -> tuple[Affected, ...]:
         """Return what the finding would newly affect if the head revision were this trial."""
@@ -54,32 +54,32 @@ class Spreads:
 
     @cached_property
     def merged_outages(self) -> set[str]:
-        """Return the fingerprints of old outages whose component now fails with another domain of the same kind."""
+        """Return the fingerprints of base outages whose component now fails with another domain of the same kind."""
         with remembering():
             return {
-                base.fingerprint
+                base_finding.fingerprint
                 for finding in self._pairing.head.report.with_subsumed
-                for base in self._ended_outages_in(finding)
-                if finding.severity >= base.severity and self._has_same_domain_kind(finding, base)
+                for base_finding in self._ended_outages_in(finding)
+                if finding.severity >= base_finding.severity and self._has_same_domain_kind(finding, base_finding)
             }
 
-    def _has_same_domain_kind(self, finding: ReportedFinding, base: ReportedFinding) -> bool:
-        outage = self._after.outage_of(finding)
-        base_outage = self._before.outage_of(base)
+    def _has_same_domain_kind(self, finding: ReportedFinding, base_finding: ReportedFinding) -> bool:
+        outage = self._head.outage_of(finding)
+        base_outage = self._base.outage_of(base_finding)
         return bool(outage and base_outage and outage.domain_kinds & base_outage.domain_kinds)
 
     def _spread_of(self, finding: ReportedFinding, head: BlastRadius) -> tuple[Affected, ...]:
         """Return the flows and writes that an existing finding, or one that it subsumes, newly affects."""
         affected: list[Affected] = []
         subsumed = self._subsumed_by.get((finding.code, finding.system, finding.path), ())
-        for risk in (finding, *subsumed):
-            if not can_spread(risk) or not self._matches_of(risk):
+        for candidate in (finding, *subsumed):
+            if not can_spread(candidate) or not self._matches_of(candidate):
                 continue
-            base_findings = [*self._matches_of(risk), *self._ended_outages_in(risk)]
-            newly_affected = self._compared_with(head).by(risk, base_findings)
+            base_findings = [*self._matches_of(candidate), *self._ended_outages_in(candidate)]
+            newly_affected = self._compared_with(head).by(candidate, base_findings)
             # Relinking without guessed calls is expensive, so do it only to confirm a result.
             if newly_affected and head.without_guesses is not head:
-                newly_affected = self._compared_with(head.without_guesses).by(risk, base_findings)
+                newly_affected = self._compared_with(head.without_guesses).by(candidate, base_findings)
             affected += newly_affected
         return tuple(dict.fromkeys(affected))
 
@@ -88,7 +88,7 @@ class Spreads:
 
         Their flows were already at risk, so a partial fix passes, such as a second replica in the same zone.
         """
-        outage = self._after.outage_of(finding) if self._ended_outages else None
+        outage = self._head.outage_of(finding) if self._ended_outages else None
         if not outage:
             return
         for lost in outage.lost:
@@ -98,8 +98,10 @@ class Spreads:
     def _ended_outages(self) -> dict[ElementId, list[ReportedFinding]]:
         """Return the base's single points of failure that the head no longer reports, by their component."""
         by_component = defaultdict(list)
-        for base in filter(is_single_point, filter(can_spread, self._gone)):
-            by_component[self._pairing.head_element(ElementId(base.system, COMPONENT, base.component))].append(base)
+        for base_finding in filter(is_single_point, filter(can_spread, self._unmatched_base)):
+            by_component[
+                self._pairing.head_element(ElementId(base_finding.system, COMPONENT, base_finding.component))
+            ].append(base_finding)
         return by_component
 
     @cached_property
@@ -111,6 +113,6 @@ class Spreads:
                 replaced[shown].append(finding)
         return replaced
 
-    def _new_name(self, flow: Flow) -> FlowName:
-        part = self._pairing.head_element(ElementId(flow.system.name, "flows", flow.name))
-        return part.system, part.name
+    def _head_name(self, flow: Flow) -> FlowName:
+        element = self._pairing.head_element(ElementId(flow.system.name, "flows", flow.name))
+        return element.system, element.name

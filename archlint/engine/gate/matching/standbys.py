@@ -21,10 +21,18 @@ def own_predecessors(
     if traffic is None or any(switch.new.address == finding.address for switch in traffic.switches):
         return []
     system = pairing.base_name(finding.system)
-    same_rule = [base for base in base_findings if (base.system, base.selector) == (system, finding.selector)]
+    same_rule = [
+        base_finding
+        for base_finding in base_findings
+        if (base_finding.system, base_finding.selector) == (system, finding.selector)
+    ]
     is_on_deployed_workload = finding.address in traffic.after
     if is_on_deployed_workload:
-        return [base for base in same_rule if (base.address, base.message) == (finding.address, finding.message)]
+        return [
+            base_finding
+            for base_finding in same_rule
+            if (base_finding.address, base_finding.message) == (finding.address, finding.message)
+        ]
 
     # Otherwise, look at the same field of the base component that this standby was, or that it is a copy of.
     base_component = pairing.standbys.get(ElementId(finding.system, COMPONENT, finding.component))
@@ -34,19 +42,19 @@ def own_predecessors(
         return []
     field_steps = route_steps(finding.path)[2:]
     route = (*base_component.route, *field_steps)
-    return [base for base in same_rule if route_steps(base.path) == route]
+    return [base_finding for base_finding in same_rule if route_steps(base_finding.path) == route]
 
 
-def is_on_standby(base: ReportedFinding, pairing: ElementPairing) -> bool:
-    """Return whether an old finding is on a workload that was idle before a switch, or has just been retired."""
-    traffic = pairing.traffic.get(pairing.head_name(base.system))
+def is_on_standby(base_finding: ReportedFinding, pairing: ElementPairing) -> bool:
+    """Return whether a base finding is on a workload that was idle before a switch, or has just been retired."""
+    traffic = pairing.traffic.get(pairing.head_name(base_finding.system))
     if traffic is None:
         return False
-    if base.address in traffic.retired:
+    if base_finding.address in traffic.retired:
         return True
     for switch in traffic.switches:
-        was_standby = switch.old_standby is not None and base.component == switch.old_standby.component
-        was_active = base.component == switch.old.component  # both may be versions of one component
+        was_standby = switch.old_standby is not None and base_finding.component == switch.old_standby.component
+        was_active = base_finding.component == switch.old.component  # both may be versions of one component
         if was_standby and not was_active:
             return True
     return False

@@ -1,4 +1,4 @@
-"""Says what a moved link, a split or a merge must keep, and where its old findings go."""
+"""Says what a moved link, a split or a merge must keep, and where its base findings go."""
 
 from __future__ import annotations
 
@@ -22,9 +22,9 @@ Place = tuple[str, Route]
 
 @dataclass(frozen=True, slots=True)
 class Successor:
-    """A component or link (`new`, at `route` in `system`) that takes over work from one in the base (`old`).
+    """A component or link (`head`, at `route` in `system`) that takes over work from one in the base (`base`).
 
-    `is_successor` means that it replaces the old one. Otherwise it takes, or may take, only part of the work.
+    `is_full` means that it replaces the base one. Otherwise it takes, or may take, only part of the work.
     With `only_keys`, no other fields are compared.
     """
 
@@ -37,7 +37,7 @@ class Successor:
 
 
 class Successors:
-    """What takes over from what in a change. Parts have their new names."""
+    """What takes over from what in a change. Elements have their head names."""
 
     def __init__(self, pairing: ElementPairing) -> None:
         self._pairing = pairing
@@ -47,7 +47,7 @@ class Successors:
     def all(self) -> Iterator[Successor]:
         """Yield each component and link with the predecessor whose safeguards it should have."""
         for base, successors in self._moves.successors.items():
-            yield from filter(None, (self._component_takeover(base, successor) for successor in successors))
+            yield from filter(None, (self._component_successor(base, successor) for successor in successors))
         for link in self._moves.links.head:
             for base_link in self._predecessors_of(link):
                 is_same = self._moves.moved_links.get(base_link) == link
@@ -71,8 +71,8 @@ class Successors:
         """Return where the subject of a route is now, if its link has moved or its component is replaced."""
         if base := self._moved_link_at(system, route):
             return _place_in(self._moves.moved_links[base], base, route)
-        part = element_at(system, route)
-        return _place_in(self._replaced[part], part, route) if part and part in self._replaced else None
+        element = element_at(system, route)
+        return _place_in(self._replaced[element], element, route) if element and element in self._replaced else None
 
     def partial_successors_of(self, system: str, route: Route) -> list[Place]:
         """Return the places that a route's findings may move to when its element's work is split.
@@ -83,8 +83,12 @@ class Successors:
         if base := self._moved_link_at(system, route):
             hops = (hop for hop in self._moves.links.gained if self._leads_to(hop, base))
             return [_place_in(hop, base, route) for hop in hops if hop.may_succeed(base)]
-        part = element_at(system, route)
-        return [_place_in(successor, part, route) for successor in self._moves.successors.get(part, ())] if part else []
+        element = element_at(system, route)
+        return (
+            [_place_in(successor, element, route) for successor in self._moves.successors.get(element, ())]
+            if element
+            else []
+        )
 
     def _moved_link_at(self, system: str, route: Route) -> ComparedLink | None:
         links = (link for link in self._moves.moved_links if link.system == system)
@@ -104,20 +108,22 @@ class Successors:
     @cached_property
     def names(self) -> set[str]:
         """Return the names of the components that give or take work."""
-        parts = (part for base, successors in self._moves.successors.items() for part in (base, *successors))
-        return {word for part in parts for word in part.name.split("/")}
+        elements = (element for base, successors in self._moves.successors.items() for element in (base, *successors))
+        return {word for element in elements for word in element.name.split("/")}
 
-    def _comparable_fields(self, old: ElementId, successor: ElementId) -> tuple[FieldValue, FieldValue] | None:
+    def _comparable_fields(self, base: ElementId, successor: ElementId) -> tuple[FieldValue, FieldValue] | None:
         """Return the fields of two components if manifests declare both in the same section."""
-        if old not in self._moves.base_elements or successor not in self._pairing.head_elements:
+        if base not in self._moves.base_elements or successor not in self._pairing.head_elements:
             return None
-        before = self._pairing.base_field(self._moves.base_elements[old])
-        after = self._pairing.head_field(successor)
-        if before.path[0] != after.path[0] or any(field.snapshot.is_drafted(field.path) for field in (before, after)):
+        base_field = self._pairing.base_field(self._moves.base_elements[base])
+        head_field = self._pairing.head_field(successor)
+        if base_field.path[0] != head_field.path[0] or any(
+            field.snapshot.is_drafted(field.path) for field in (base_field, head_field)
+        ):
             return None
-        return before, after
+        return base_field, head_field
 
-    def _component_takeover(self, base: ElementId, successor: ElementId) -> Successor | None:
+    def _component_successor(self, base: ElementId, successor: ElementId) -> Successor | None:
         """Return the record that `successor` gets work from `base`, or None if their safeguards aren't compared."""
         fields = self._comparable_fields(base, successor)
         if fields is None:
@@ -125,22 +131,24 @@ class Successors:
         # A component that was already in use isn't compared with one that remains, just for gaining a link from it.
         if not self._moves.is_added(successor) and base not in self._replaced and not self._was_unlinked(successor):
             return None
-        is_successor = base in self._replaced and self._moves.is_removed(base) and self._moves.is_added(successor)
-        return Successor(successor.system, successor.route, *fields, is_successor)
+        is_full = base in self._replaced and self._moves.is_removed(base) and self._moves.is_added(successor)
+        return Successor(successor.system, successor.route, *fields, is_full)
 
     def _predecessors_of(self, link: ComparedLink) -> list[ComparedLink]:
         """Return the base links whose work this link does, or may do."""
-        if same := [base for base, head in self._moves.moved_links.items() if head == link]:
+        if same := [base_link for base_link, head in self._moves.moved_links.items() if head == link]:
             return same
         if link in self._gained:
             return [
-                base for base in self._moves.links.base if self._has_work_of(link, base) or self._leads_to(link, base)
+                base_link
+                for base_link in self._moves.links.base
+                if self._has_work_of(link, base_link) or self._leads_to(link, base_link)
             ]
         # In a merge, a link that stays gets the work of one that goes.
         return [
-            base
-            for base in self._moves.links.lost
-            if base not in self._moves.moved_links and self._has_work_of(link, base)
+            base_link
+            for base_link in self._moves.links.lost
+            if base_link not in self._moves.moved_links and self._has_work_of(link, base_link)
         ]
 
     def _has_work_of(self, link: ComparedLink, base: ComparedLink) -> bool:
@@ -156,11 +164,11 @@ class Successors:
         moved = self._moves.moved_links.get(base)
         return moved is not None and hop.holder == base.holder and moved.holder in hop.targets
 
-    def _was_unlinked(self, part: ElementId) -> bool:
+    def _was_unlinked(self, element: ElementId) -> bool:
         """Return whether no link had the component at either end before."""
-        return not any(part in (link.holder, *link.targets) for link in self._moves.links.base)
+        return not any(element in (link.holder, *link.targets) for link in self._moves.links.base)
 
 
 def _place_in(head: ComparedLink | ElementId, base: ComparedLink | ElementId, route: Route) -> Place:
-    """Return the system and route that result from replacing the prefix `old.route` with `new.route`."""
+    """Return the system and route that result from replacing the prefix `base.route` with `head.route`."""
     return head.system, (*head.route, *route[len(base.route) :])

@@ -1,4 +1,4 @@
-"""One system in both revisions, and the new names of its parts."""
+"""One system in both revisions, and the head names of its elements."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 class SystemPair:
-    """One system before and after, under its name on each side. For a part that moves, they are two systems."""
+    """One system in base and head, under its name in each. For an element that moves, they are two systems."""
 
     def __init__(self, pairing: ElementPairing, base_name: str, name: str) -> None:
         self.pairing = pairing
@@ -43,13 +43,13 @@ class SystemPair:
 
     @cached_property
     def revisions(self) -> Revisions | None:
-        """Return the productions of both revisions, or None unless both sides have a draft."""
+        """Return what both revisions deploy, or None unless both have a draft."""
         drafts = self.pairing.drafts(self.base_name, self.name)
         return drafts.revisions if drafts else None
 
     @cached_property
     def _renames(self) -> Mapping[str, str]:
-        """Return the new name of each renamed part. Where a flow has the name of a component, the component counts."""
+        """Return the head name of each renamed element. If a flow and a component share a name, the latter counts."""
         renames = list(self.pairing.renames_in(self.base_name))
         components = self.base.kinds if renames and self.base else {}
         return {
@@ -57,7 +57,7 @@ class SystemPair:
         }
 
     def renamed(self, text: str) -> str:
-        """Return a text from the base revision with each renamed part under its new name."""
+        """Return a text from the base revision with each renamed element under its head name."""
         return self._renames.get(text) or replace_names(text, self._renames)
 
     @cached_property
@@ -65,12 +65,12 @@ class SystemPair:
         return pair_alarms(self.revisions) if self.revisions else {}
 
     def moved(self, route: Route) -> Route:
-        """Return an old route with the new names of its components, topics and alarms."""
+        """Return a base route with the head names of its components, topics and alarms."""
         if route[:2] == ALARMS and len(route) > 2:
             alarm, *field_steps = route[2:]
             return *ALARMS, self._alarm_renames.get(alarm, alarm), *field_steps
-        _, new_route = self.pairing.moved(self.base_name, route)
-        return new_route
+        _, head_route = self.pairing.moved(self.base_name, route)
+        return head_route
 
     def callers_of_lost_hosts(self) -> list[str]:
         """Return the names of the components that call a host which the change removes."""
@@ -102,7 +102,7 @@ class SystemPair:
         }
 
     def address_of(self, finding: ReportedFinding) -> Address | None:
-        """Return the address of a new finding's subject, or None if no file deploys it."""
+        """Return the address of a head finding's subject, or None if no file deploys it."""
         addresses = self.head_draft.addresses if self.head_draft else {}
         return finding.address or addresses.get(finding.component.partition("/")[0])
 
@@ -111,7 +111,7 @@ class SystemPair:
         if not component or self.base is None:
             return False
         name = component.partition("/")[0]
-        # Renames are only tracked for changed systems. There, `former` has each part that the base had under any name.
+        # Renames are only tracked for changed systems. There, `former` has each element of the base, under any name.
         if self._is_changed:
             return ElementId(self.name, COMPONENT, name) not in self.pairing.former
         return name not in self.base.kinds

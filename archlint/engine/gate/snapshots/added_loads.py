@@ -69,7 +69,7 @@ class _LoadPropagation:
 
 
 class JoinedSystems:
-    """The systems that references join with those that a change touches, linked before and after it."""
+    """The systems that references join with those that a change touches, linked in the base and in the head."""
 
     def __init__(
         self, base_input: tuple[Request, Sequence[Source]], head_input: tuple[Request, Sequence[Source]]
@@ -85,7 +85,7 @@ class JoinedSystems:
 
     @cached_property
     def head(self) -> LinkedManifests:
-        """Return the systems after the change, with their loads as declared."""
+        """Return the head's systems, with their loads as declared."""
         return self._link(self._request, self._sources)
 
     @cached_property
@@ -121,7 +121,7 @@ class JoinedSystems:
         return self._with_added_loads(self.head)
 
     def link_with(self, changed: Loaded) -> LinkedManifests:
-        """Return the systems after the change with one manifest replaced, and with the loads that it then adds."""
+        """Return the head's systems with one manifest replaced, and with the loads that it then adds."""
         linked = with_edits(self.head, [changed])
         return self._with_added_loads(linked).linked if self.added_loads else linked
 
@@ -142,7 +142,7 @@ class JoinedSystems:
         """Yield an addition for each declared load that receives more traffic than in the base revision."""
         for key, component, declared in _declared_loads(written):
             system_name, component_name, load_field = key
-            base_declared, base_arriving = self._loads_before.get(key, (None, 0.0))
+            base_declared, base_arriving = self._base_loads.get(key, (None, 0.0))
             added = arriving.get(key, 0.0) - base_arriving
             if added > 0 and not self._is_sent_to_by_others(component):
                 # The extra traffic comes from the component's own system, which only raises a measured load.
@@ -161,7 +161,7 @@ class JoinedSystems:
         return any(system.document.name in self._request.others.touched for system in systems)
 
     @cached_property
-    def _loads_before(self) -> dict[_LoadField, tuple[float, float]]:
+    def _base_loads(self) -> dict[_LoadField, tuple[float, float]]:
         """Return each declared load of the base revision, with what its callers sent."""
         arriving = _arriving(self.base)
         return {key: (rate, arriving[key]) for key, _, rate in _declared_loads(self.base)}

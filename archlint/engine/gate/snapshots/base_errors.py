@@ -1,4 +1,4 @@
-"""Finds the manifests that had errors before a change, and have none now."""
+"""Finds the manifests that have errors in the base, and none in the head."""
 
 from __future__ import annotations
 
@@ -39,28 +39,28 @@ def repaired_without_system(base: RevisionSnapshot, head: RevisionSnapshot) -> l
 
 
 def with_base_errors_corrected(
-    before: RevisionSnapshot, after: RevisionSnapshot, context: GateContext[Revision], check_base: BaseChecker
+    base: RevisionSnapshot, head: RevisionSnapshot, context: GateContext[Revision], check_base: BaseChecker
 ) -> tuple[GateContext[Revision], list[Note]] | None:
     """Return the context with a base revision whose manifests are corrected, and notes; None if none can be."""
-    repaired = repaired_manifests(before, after)
+    repaired = repaired_manifests(base, head)
     if not repaired:
         return None
     from archlint.engine.gate.snapshots.corrections import corrected, is_valid_alone
 
-    old = {source.name: source for source in before.sources}
-    new = {source.name: source for source in after.sources}
+    base_sources = {source.name: source for source in base.sources}
+    head_sources = {source.name: source for source in head.sources}
     request = context.request
     catalogue = load_catalogue(request)
     corrected_contents = {}
     for name, error_lines in repaired.items():
-        is_valid_by_itself = partial(is_valid_alone, new[name], catalogue, request.today)
-        content = corrected(old[name], new[name], error_lines, is_valid_by_itself)
-        found_no_correction = content in (None, old[name].content)
-        if found_no_correction and name in repaired_without_system(before, after):
+        is_valid_by_itself = partial(is_valid_alone, head_sources[name], catalogue, request.today)
+        content = corrected(base_sources[name], head_sources[name], error_lines, is_valid_by_itself)
+        found_no_correction = content in (None, base_sources[name].content)
+        if found_no_correction and name in repaired_without_system(base, head):
             # An error in `from`, or a reference to nothing, only shows together with the deployment files.
-            is_valid_with_files = cache(partial(_is_valid_in_base, name, before, check_base))
-            content = corrected(old[name], new[name], error_lines, is_valid_with_files)
-        if content is not None and content != old[name].content:
+            is_valid_with_files = cache(partial(_is_valid_in_base, name, base, check_base))
+            content = corrected(base_sources[name], head_sources[name], error_lines, is_valid_with_files)
+        if content is not None and content != base_sources[name].content:
             corrected_contents[name] = content
     if not corrected_contents:
         return None

@@ -1,4 +1,4 @@
-"""Checks each version of a system that the gate needs: the base, the head, and edited copies of both."""
+"""Checks each snapshot of a system that the gate needs: the base, the head, and edited copies of both."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def check_revisions(
             return None
         return _check_with_added_loads((trial_request, sources), joined, check_snapshot, admit_all)
 
-    # 3. Check the head, and pair its parts with those of the base.
+    # 3. Check the head, and pair its elements with those of the base.
     head_request = replace(head_request, drafts_before=tuple(base.drafts.items()))
     head = _check_with_added_loads((head_request, head_sources), joined, check_snapshot, admission.classify)
     pairing = ElementPairing(base, head)
@@ -132,11 +132,11 @@ def _check_base_with(
     return snapshot.as_copy_of(base.written)
 
 
-def _guessed_entries(before: RevisionSnapshot, after: RevisionSnapshot) -> tuple[tuple[str, tuple[str, ...]], ...]:
+def _guessed_entries(base: RevisionSnapshot, head: RevisionSnapshot) -> tuple[tuple[str, tuple[str, ...]], ...]:
     """Return each manifest's guessed entry points in the head, if they differ from those in the base."""
     guessed = []
-    for name, draft in after.drafts.items():
-        head = draft.imported
-        if head.guesses_entries and name in before.drafts and head.entries != before.drafts[name].imported.entries:
-            guessed.append((name, head.entries))
+    for name, draft in head.drafts.items():
+        imported = draft.imported
+        if imported.guesses_entries and name in base.drafts and imported.entries != base.drafts[name].imported.entries:
+            guessed.append((name, imported.entries))
     return tuple(guessed)

@@ -1,4 +1,4 @@
-"""Chooses the configuration that checks a change: the base version, unless the change repairs it."""
+"""Chooses the configuration that checks a change: that of the base, unless the change repairs it."""
 
 from __future__ import annotations
 
@@ -39,14 +39,14 @@ class ChangeConfigurations(Configurations):
 
     def of_folder(self, folder: str) -> Configuration:
         """Return the configuration that checks the change in this folder. Raises UsageError if the head's is broken."""
-        now = self._head_configurations.of_folder(folder)
+        head = self._head_configurations.of_folder(folder)
         try:
             base = super().of_folder(folder)
         except UsageError:
             base = None
-        key = id(now), id(base)
+        key = id(head), id(base)
         if key not in self._chosen_by_ids:
-            self._chosen_by_ids[key] = self._choose_configuration(now, base, is_of_run=folder == os.getcwd())
+            self._chosen_by_ids[key] = self._choose_configuration(head, base, is_of_run=folder == os.getcwd())
         return self._chosen_by_ids[key]
 
     def _choose_configuration(
@@ -57,13 +57,13 @@ class ChangeConfigurations(Configurations):
             return base
         # The head's configuration will check all later changes, so its errors are raised even if it isn't used now.
         self._verify_loads(head, head if is_of_run else self._head_configurations.of_run(), self._head_files)
-        selects_other_production = base is None or _production_choice(base) != _production_choice(head)
-        if selects_other_production:
+        selects_other_environment = base is None or _environment_choice(base) != _environment_choice(head)
+        if selects_other_environment:
             _verify_choice(head, self._head_files)
         if base is not None:
             with suppress(UsageError):
                 self._verify_loads(base, base if is_of_run else self.of_run(), self._files)
-                if selects_other_production:
+                if selects_other_environment:
                     _verify_choice(base, self._base.tree)
                 return base
         return self._fall_back_to_head(head, is_of_run=is_of_run)
@@ -111,14 +111,14 @@ class ChangeConfigurations(Configurations):
         return replace(file, data=data)
 
 
-def _production_choice(configuration: Configuration) -> list[object]:
+def _environment_choice(configuration: Configuration) -> list[object]:
     """Return the values of `env` and `applications`, with None for one that isn't set."""
     return [setting and setting.value for setting in map(configuration.stated, ("env", "applications"))]
 
 
 def _verify_choice(configuration: Configuration, tree: Tree) -> None:
     """Raise UsageError if `applications` names a missing folder, or `env` an environment that does not exist."""
-    if not any(_production_choice(configuration)):
+    if not any(_environment_choice(configuration)):
         return
     from archlint.engine.live.choice import configured_choice
     from archlint.importers.importing import AUTO, SourceRequest, import_sources

@@ -36,16 +36,16 @@ class _DiffPiece(NamedTuple):
     head: str
 
 
-def is_valid_alone(new: Source, catalogue: Catalogue, today: date, text: str) -> bool:
-    """Return whether a version of the manifest `new` has no errors, without reading other files."""
-    if is_live(new):  # it may refer to what only its deployment files have
-        return load(text.encode(), new.name).manifest is not None
-    linked = link_alone(read(text.encode(), new.name), catalogue, today)
-    return bool(linked.workspace.systems) and not linked.workspace.problems[new.name]
+def is_valid_alone(head: Source, catalogue: Catalogue, today: date, text: str) -> bool:
+    """Return whether a version of the manifest `head` has no errors, without reading other files."""
+    if is_live(head):  # it may refer to what only its deployment files have
+        return load(text.encode(), head.name).manifest is not None
+    linked = link_alone(read(text.encode(), head.name), catalogue, today)
+    return bool(linked.workspace.systems) and not linked.workspace.problems[head.name]
 
 
 def corrected(base: Source, head: Source, error_lines: Set[int], is_valid: Callable[[str], bool]) -> bytes | None:
-    """Return the base manifest with the fewest edits that make it valid, or None if the head version is invalid too."""
+    """Return the base manifest with the fewest edits that make it valid, or None if the head's is invalid too."""
     base_lines = decode(base.content)[0].replace("\r\n", "\n").splitlines(True)
     head_lines = decode(head.content)[0].replace("\r\n", "\n").splitlines(True)
     if not is_valid("".join(head_lines)):

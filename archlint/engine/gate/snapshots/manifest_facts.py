@@ -1,6 +1,6 @@
 """Carries parts of a live manifest to the other revision.
 
-The old files are checked with a first live manifest or a new `from`. The new files are checked once more with the
+The base files are checked with a first live manifest or a new `from`. The head files are checked once more with the
 demands that the change removes.
 """
 
@@ -34,23 +34,23 @@ DraftedLink = tuple[str, str, str]
 
 
 class ManifestChanges:
-    """The changed manifests of which the old or the new version is live."""
+    """The changed manifests that are live in the base or in the head."""
 
-    def __init__(self, old: Sequence[Source], new: Sequence[Source]) -> None:
-        self._old = old
-        self._new = new
-        has_live = any(map(is_live, (*old, *new)))  # otherwise no manifest needs parsing
-        before = _data_by_file(old) if has_live else {}
-        after = _data_by_file(new) if has_live else {}
-        pairs = [(former_file(name, before, after), name) for name in after]
-        paired = {old for old, _ in pairs}
+    def __init__(self, base: Sequence[Source], head: Sequence[Source]) -> None:
+        self._base_sources = base
+        self._head_sources = head
+        has_live = any(map(is_live, (*base, *head)))  # otherwise no manifest needs parsing
+        base_by_file = _data_by_file(base) if has_live else {}
+        head_by_file = _data_by_file(head) if has_live else {}
+        pairs = [(former_file(name, base_by_file, head_by_file), name) for name in head_by_file]
+        paired = {base for base, _ in pairs}
         self._deleted_live_manifests = {
-            name: data for name, data in before.items() if name not in paired and reads_files(data)
+            name: data for name, data in base_by_file.items() if name not in paired and reads_files(data)
         }
         self._edited_live_manifests: list[tuple[str, Data, str, Data]] = []
         for base_name, head_name in pairs:
-            base_data = before.get(base_name)
-            head_data = after[head_name]
+            base_data = base_by_file.get(base_name)
+            head_data = head_by_file[head_name]
             if base_data != head_data and (reads_files(head_data) or reads_files(base_data)):
                 self._edited_live_manifests.append((base_name, base_data or {}, head_name, head_data))
 
@@ -59,13 +59,13 @@ class ManifestChanges:
     ) -> list[Source] | None:
         """Return the base manifests, updated to read the same deployment files as the head; None if unchanged.
 
-        `absent` are components that the old files do not deploy, and `new_links` are links that they do not have.
+        `absent` are components that the base files do not deploy, and `new_links` are links that they do not have.
         """
         changed: dict[str, Data] = {}
         for base_name, base, name, head in self._edited_live_manifests:
             if not reads_files(head):
                 continue
-            # An existing manifest only gets the new `from`. An added one is copied, without what the old files lack.
+            # An existing manifest only gets the new `from`. An added one is copied, without what the base files lack.
             updated = dict(base) if base else _without_new_links(_without_components(head, absent), new_links)
             if reads_files(base):
                 updated[FROM] = _choose_from_field(head, base, base_name, tree)
@@ -73,7 +73,7 @@ class ManifestChanges:
                 updated[FROM] = _reachable_from_field(head, name, tree)
             if updated != base:
                 changed[base_name or name] = updated
-        return with_data(self._old, changed)
+        return with_data(self._base_sources, changed)
 
     def head_with_base_demands(self, tree: Tree) -> list[Source] | None:
         """Return the head manifests with their removed loads, SLOs and capacities restored, or None if unchanged."""
@@ -84,7 +84,7 @@ class ManifestChanges:
                 restored[FROM] = _choose_from_field(base, head, name, tree)
                 if restored != head:
                     changed[name] = restored
-        return with_data(self._new, changed)
+        return with_data(self._head_sources, changed)
 
 
 def _data_by_file(sources: Sequence[Source]) -> dict[str, Data]:
@@ -93,7 +93,7 @@ def _data_by_file(sources: Sequence[Source]) -> dict[str, Data]:
 
 
 def former_file(name: str, base: Mapping[str, Data], head: Mapping[str, Data]) -> str:
-    """Return the old file name of a manifest, or "" if it is new.
+    """Return the base file name of a manifest, or "" if it is new.
 
     That is the file of the same system, or else of the same name, or else the only removed file if it is in the same
     folder.
@@ -188,21 +188,23 @@ def _without_links(value: Any, target: str) -> Any:
     return remaining
 
 
-def _restore_silencing_keys(new: Data, old: Data) -> Data:
-    """Return the new manifest with `misread` and `deployed: none` as they were in the old one."""
-    before = {name: fields for section in COMPONENT_SECTIONS for name, fields in mappings_in(old.get(section))}
+def _restore_silencing_keys(head: Data, base: Data) -> Data:
+    """Return the head manifest with `misread` and `deployed: none` as they were in the base."""
+    base_components = {
+        name: fields for section in COMPONENT_SECTIONS for name, fields in mappings_in(base.get(section))
+    }
 
     def restore(name: str, fields: Data) -> Data:
-        """Return one component's fields with the old values of `misread` and `deployed: none`."""
+        """Return one component's fields with the base values of `misread` and `deployed: none`."""
         silenced = [MISREAD] if MISREAD in fields else []
         if fields.get(DEPLOYED) == "none":
             silenced = [MISREAD, DEPLOYED]
         other_fields = {key: value for key, value in fields.items() if key not in silenced}
-        return other_fields | {key: value for key, value in before.get(name, {}).items() if key in silenced}
+        return other_fields | {key: value for key, value in base_components.get(name, {}).items() if key in silenced}
 
-    restored = dict(new)
-    for section in new.keys() & COMPONENT_SECTIONS:
-        restored[section] = {name: restore(name, fields) for name, fields in mappings_in(new[section])}
+    restored = dict(head)
+    for section in head.keys() & COMPONENT_SECTIONS:
+        restored[section] = {name: restore(name, fields) for name, fields in mappings_in(head[section])}
     return restored
 
 

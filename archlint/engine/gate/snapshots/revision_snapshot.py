@@ -51,7 +51,7 @@ class RevisionSnapshot:
         systems = analyses.systems.values() if analyses else ()
         # With `--set`, the linked systems differ from the manifests, so they can't be reused.
         self._linked = {system.document.name: system for system in systems if not request.is_what_if}
-        self.system_snapshot_of = cache(self._read_version)
+        self.system_snapshot_of = cache(self._read_system_snapshot)
 
     def with_report(self, report: Report) -> RevisionSnapshot:
         return RevisionSnapshot(report, self.sources, self.drafts, self.request, self._analyses, self.written)
@@ -62,7 +62,7 @@ class RevisionSnapshot:
 
     @cached_property
     def system_snapshots(self) -> dict[str, SystemSnapshot]:
-        """Return each system's version, by name. Manifests are parsed only now: results may be cached."""
+        """Return each system's snapshot, by name. Manifests are parsed only now: results may be cached."""
         return self._by_name(self.sources)
 
     @cached_property
@@ -83,7 +83,7 @@ class RevisionSnapshot:
         return link_files(files, self.request, load_catalogue(self.request)).analyses
 
     def systems_unlike(self, other: RevisionSnapshot, left_out: Container[str] = ()) -> dict[str, SystemSnapshot]:
-        """Return the versions of the team's manifests that differ from `other` or have a draft, by system name."""
+        """Return the snapshots of the team's manifests that differ from `other` or have a draft, by system name."""
         other_sources = set(other.sources)
         candidates = (source for source in self.sources if not source.is_other and source.name not in left_out)
         snapshots = self._by_name(
@@ -93,7 +93,7 @@ class RevisionSnapshot:
         return snapshots
 
     def has_systems_of(self, head: RevisionSnapshot) -> bool:
-        """Return whether this side has each manifest of the head revision, with the same text and the same draft."""
+        """Return whether this snapshot has each manifest of the head, with the same text and the same draft."""
         drafts = {name: draft.document.data for name, draft in self.drafts.items()}
         has_same_drafts = all(drafts.get(name) == draft.document.data for name, draft in head.drafts.items())
         return has_same_drafts and set(head.written) <= set(self.written)
@@ -114,8 +114,8 @@ class RevisionSnapshot:
             snapshots.setdefault(snapshot.name, snapshot)
         return snapshots
 
-    def _read_version(self, source: Source) -> SystemSnapshot:
-        """Return a manifest's version, reusing the document of its draft or linked system if there is one."""
+    def _read_system_snapshot(self, source: Source) -> SystemSnapshot:
+        """Return a manifest's snapshot, reusing the document of its draft or linked system if there is one."""
         draft = self.drafts.get(source.name)
         already_parsed = draft or self._linked.get(source.name)
         document = already_parsed.document if already_parsed else read(source.content, source.name)
@@ -165,13 +165,13 @@ class RevisionSnapshot:
         """Return the draft of the system with this name, or None."""
         return next((draft for draft in self.drafts.values() if system_of(draft) == system), None)
 
-    def head_system_names(self, after: RevisionSnapshot) -> dict[str, str]:
-        """Return the name that each drafted system of this side has on the head revision."""
-        old = {name: draft.document.data or {} for name, draft in self.drafts.items()}
-        new = {name: draft.document.data or {} for name, draft in after.drafts.items()}
+    def head_system_names(self, head: RevisionSnapshot) -> dict[str, str]:
+        """Return the name that each drafted system of this snapshot has in the head revision."""
+        base_by_file = {name: draft.document.data or {} for name, draft in self.drafts.items()}
+        head_by_file = {name: draft.document.data or {} for name, draft in head.drafts.items()}
         names: dict[str, str] = {}
-        for name, draft in after.drafts.items():
-            if base_draft := self.drafts.get(former_file(name, old, new)):
+        for name, draft in head.drafts.items():
+            if base_draft := self.drafts.get(former_file(name, base_by_file, head_by_file)):
                 names[system_of(base_draft)] = system_of(draft)
         return names
 

@@ -1,4 +1,4 @@
-"""Makes copies of manifests with other values, so that a side can be checked as it would be with them."""
+"""Makes copies of manifests with other values, so that a revision can be checked as it would be with them."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ if TYPE_CHECKING:
     from archlint.manifest.text.problems import Path
 
 NEW_ITEM = -1
-"""The last step of the path of a list item that a version does not have."""
+"""The last step of the path of a list item that a snapshot does not have."""
 
 
 @dataclass(frozen=True, slots=True)
 class FieldLocation:
-    """The place in a version where a value is, or would be."""
+    """The place in a snapshot where a value is, or would be."""
 
     snapshot: SystemSnapshot
     path: Path
@@ -68,7 +68,7 @@ def rewritten_sources(sources: Sequence[Source], rewrites: Sequence[Rewrite]) ->
 
 
 def rewritten(data: Data, rewrites: Iterable[Rewrite]) -> Data:
-    """Return a copy of `data` with the rewrites applied. `data` is their version's tree, or just its live manifest."""
+    """Return a copy of `data` with the rewrites applied. `data` is their snapshot's tree, or just its live manifest."""
     tree = TreeCopy(data)
     added_items: dict[Path, int] = {}
     removals = []
@@ -90,7 +90,7 @@ def _write(tree: TreeCopy, rewrite: Rewrite, path: Path) -> None:
     else:
         tree.put(path, rewrite.data)
     if rewrite.origin:
-        # `origins` belongs to the `system` section, or to a named part such as `services.web`.
+        # `origins` belongs to the `system` section, or to a named element such as `services.web`.
         depth = 1 if path[0] == "system" else 2
         route = format_route(path[depth:], value_at(tree.data, path[:depth]))
         tree.put((*path[:depth], "origins", route), rewrite.origin)

@@ -77,7 +77,7 @@ class SystemSnapshot:
         return section, canonical_technology(component) if component else technology
 
     def is_drafted(self, path: Path) -> bool:
-        """Return whether deployment files give the part at this path, and not a manifest alone."""
+        """Return whether deployment files give the element at this path, and not a manifest alone."""
         return self.draft is not None and (not self.is_written or path in self.draft.layers.drafted)
 
     def written_path(self, path: Path) -> Path:

@@ -36,7 +36,7 @@ _MAIN_KEYS = {
 
 
 class FieldValue:
-    """A value at a path of a version, with the values inside it.
+    """A value at a path of a snapshot, with the values inside it.
 
     `data` is the value as it is written. `spec` is the same with its units resolved, and `filled` also has what
     settings imply. Both are None in an invalid manifest.
@@ -158,7 +158,7 @@ class FieldValue:
 
 
 def field_at(snapshot: SystemSnapshot, path: Path) -> FieldValue:
-    """Return the value at a path that a version has."""
+    """Return the value at a path that a snapshot has."""
     data: Any = snapshot.merged
     spec: Any = snapshot.system.manifest if snapshot.system else None
     for step in path:

@@ -34,34 +34,34 @@ def added_writes(
 
 def _added_among(
     select: Callable[[RepeatedWrites, Element], list[Call]],
-    before: RepeatedWrites,
+    base: RepeatedWrites,
     base_subjects: Sequence[Element],
-    after: RepeatedWrites,
+    head: RepeatedWrites,
     subject: Element,
 ) -> list[Call]:
     """Return one harmful write for each target that gets more of them. `select` says which writes are harmful.
 
     Return none if other targets lose at least as many, because the writes have then only moved.
     """
-    harmful = select(after, subject)
-    base_harmful = list(dict.fromkeys(call for old in base_subjects for call in select(before, old)))
+    harmful = select(head, subject)
+    base_harmful = list(dict.fromkeys(call for in_base in base_subjects for call in select(base, in_base)))
     if _are_unchanged(base_harmful, harmful):
         return []
-    base_counts = _counts(before, base_subjects)
-    all_counts = _counts(after, [subject])
+    base_counts = _counts(base, base_subjects)
+    all_counts = _counts(head, [subject])
     counts = {write: all_counts[write] for write in harmful}
     added = []
     gained = 0.0
     lost = 0.0
     for write in _one_per_target([*harmful, *base_harmful]):
-        new = _to_target_of(write, counts)
-        # Compare with all old writes, because one that only now declares its harm was duplicated before too.
-        old = _to_target_of(write, base_counts)
-        if gain := _gain(old, new):
+        in_head = _to_target_of(write, counts)
+        # Compare with all base writes, because one that only now declares its harm was duplicated before too.
+        in_base = _to_target_of(write, base_counts)
+        if gain := _gain(in_base, in_head):
             added.append(write)
             gained += gain
-        base_harmful_counts = {call: count for call, count in old.items() if call in base_harmful}
-        base_total, total = comparable_totals(base_harmful_counts, new)
+        base_harmful_counts = {call: count for call, count in in_base.items() if call in base_harmful}
+        base_total, total = comparable_totals(base_harmful_counts, in_head)
         lost += max(0.0, base_total - total)
     return added if exceeds(gained, lost) else []
 

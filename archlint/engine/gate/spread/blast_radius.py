@@ -79,7 +79,7 @@ class BlastRadius:
         return ReportedOutage(finding, subject, self._analyses)
 
     def impacts_of(self, finding: ReportedFinding, head_finding: ReportedFinding) -> list[FlowImpact]:
-        """Return how the finding affects flows. Findings of one risk list the same kinds, in the same order.
+        """Return how the finding affects flows. Findings with one key list the same kinds, in the same order.
 
         `finding` may be from either revision. Its match `head_finding` decides whether a limit applies to reads or
         writes, so that both revisions count the same flows. Sets of flows are bit masks.
