@@ -32,13 +32,13 @@ def open_questions(head: HeadFindings, other_parents: Iterable[HeadFindings]) ->
 def certain_fixes(fixed: Sequence[ReportedFinding], verdicts: Sequence[FileVerdict]) -> tuple[ReportedFinding, ...]:
     """Return the fixed findings that no answer to one of the questions can bring back."""
     questions = [question for verdict in verdicts for question in verdict.questions]
-    return tuple(base for base in fixed if not any(_may_bring_back(question, base) for question in questions))
+    return tuple(finding for finding in fixed if not any(_may_bring_back(question, finding) for question in questions))
 
 
 def _may_bring_back(question: Question, finding: ReportedFinding) -> bool:
     """Return whether the question is for the fixed finding's check, and about the same component or flow."""
-    question_part = element_at(question.system, route_steps(question.path))
-    return finding.code in question.codes and question_part == element_at(finding.system, route_steps(finding.path))
+    question_element = element_at(question.system, route_steps(question.path))
+    return finding.code in question.codes and question_element == element_at(finding.system, route_steps(finding.path))
 
 
 def _ask(head: HeadFindings) -> dict[tuple[str, str], tuple[str, Question]]:

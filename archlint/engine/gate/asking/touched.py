@@ -25,8 +25,8 @@ def production_edits(pair: SystemPair, change: RevisionPair) -> list[ChangedFiel
     if not any(map(may_raise_questions, edits)):
         return []
     documented = documented_risks_of(change)
-    blanks = {blank.route for blank in documented.newly_declared_in(pair)} if documented else set()
-    return [edit for edit in edits if edit.route not in blanks and not _is_newly_seen(edit, pair, change)]
+    declared_routes = {value.route for value in documented.newly_declared_in(pair)} if documented else set()
+    return [edit for edit in edits if edit.route not in declared_routes and not _is_newly_seen(edit, pair, change)]
 
 
 def _is_newly_seen(edit: ChangedField, pair: SystemPair, change: RevisionPair) -> bool:
@@ -34,14 +34,14 @@ def _is_newly_seen(edit: ChangedField, pair: SystemPair, change: RevisionPair) -
 
     That is so if its resource is imported, or if the base revision couldn't read its file or resolve the value.
     """
-    new = edit.head
-    if new is None or pair.revisions is None or pair.head_draft is None or not new.snapshot.is_drafted(new.path):
+    head = edit.head
+    if head is None or pair.revisions is None or pair.head_draft is None or not head.snapshot.is_drafted(head.path):
         return False
-    address = pair.head_draft.addresses.get(str(new.path[1])) if new.path[1:] else None
+    address = pair.head_draft.addresses.get(str(head.path[1])) if head.path[1:] else None
     if address is not None and pair.revisions.is_imported(address):
         return True
-    parts = change.coverage(pair.name)
-    if parts.regained and parts.follows_from_regained(Edit(*change.edit_list.line_of(edit), name="", before="")):
+    coverage = change.coverage(pair.name)
+    if coverage.regained and coverage.follows_from_regained(Edit(*change.edit_list.line_of(edit), name="", before="")):
         return True
     return change.causes(pair.name).was_hidden(edit)
 

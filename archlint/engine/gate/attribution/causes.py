@@ -60,7 +60,7 @@ class CauseFinder:
 
     @cached_property
     def fields(self) -> dict[Route, ChangedField]:
-        """Return the fields of the system that differ between the revisions, by their new route."""
+        """Return the fields of the system that differ between the revisions, by their head route."""
         return single_values(self._pair, self.differences)
 
     @cached_property
@@ -383,10 +383,10 @@ class CauseFinder:
             return Edit(file, value.line, name, before="")
         # If the old value can't be shown, only say that it "was there" or "was different".
         placeholder = THERE if value.head is None else DIFFERENT
-        return Edit(file, value.line, name, before=self._safe_old_value(value, public) or placeholder)
+        return Edit(file, value.line, name, before=self._safe_base_value(value, public) or placeholder)
 
-    def _safe_old_value(self, value: ChangedValue, public: Container[str]) -> str:
-        """Return the old value if it is known to be no secret, else ""."""
+    def _safe_base_value(self, value: ChangedValue, public: Container[str]) -> str:
+        """Return the base value if it is known to be no secret, else ""."""
         if value.is_secret or not value.base:
             return ""
         if value.key == HEADING:
@@ -405,11 +405,11 @@ class CauseFinder:
 
     def _edit_for_field(self, field: ChangedField) -> Edit | None:
         """Return the edit for a changed field, at the line that writes or deletes it; None if it has no line."""
-        base_values = self._values_on_old_line(field)
-        new_place = field.head.snapshot.line_of(field.head.path) if field.head else None
+        base_values = self._values_on_base_line(field)
+        head_place = field.head.snapshot.line_of(field.head.path) if field.head else None
         is_written = False
-        if new_place is not None:
-            file, line = new_place
+        if head_place is not None:
+            file, line = head_place
             is_written = line in self._file(file).replaced
 
         deletion = None if is_written else line_of_deletion(field, self._file)
@@ -418,17 +418,17 @@ class CauseFinder:
                 return Edit(*deletion, name=base_values[HEADING], before=THERE)
             deleted_values = {key: text for key, text in base_values.items() if key != HEADING}
             return self._named_edit(field, deletion, deleted_values)
-        if new_place is None:
+        if head_place is None:
             return None
 
-        file, line = new_place
+        file, line = head_place
         head_values = assignments_on(self._file(file).head, line)
         overwritten = {
             key: text for key, text in base_values.items() if key != HEADING and head_values.get(key, text) != text
         }
-        return self._named_edit(field, new_place, overwritten)
+        return self._named_edit(field, head_place, overwritten)
 
-    def _values_on_old_line(self, field: ChangedField) -> dict[str, str]:
+    def _values_on_base_line(self, field: ChangedField) -> dict[str, str]:
         """Return the keys and values on the field's line in the base, or {} if it had none or is inside a secret."""
         place = field.base.snapshot.line_of(field.base.path) if field.base else None
         if not place:

@@ -57,13 +57,13 @@ class RevealedValues:
         return any(_NUMBER.sub("", base) == _NUMBER.sub("", file.head[line - 1]) for base in base_lines)
 
     def hid_line(self, file: str, line: int) -> bool:
-        """Return whether a value on this line was wholly unknown before. This is for values that are no field."""
+        """Return whether a value on this line was wholly unknown in the base. This is for values that are no field."""
         origins = (head.value_origin for base, head in self._now_known if _text_of(base) == UNKNOWN_TEXT)
         return any((origin.file.name, origin.place.line) == (file, line) for origin in origins)
 
     @cached_property
     def _now_known(self) -> list[tuple[Part, Part]]:
-        """Return the old and new part of each value in objects, resources and new ConfigMaps that is now known."""
+        """Return the base and head part of each value in objects, resources and new ConfigMaps that is now known."""
         pairs: list[tuple[Part, Part]] = []
         for item in self._revisions.objects:
             if item.before and item.after:
@@ -86,7 +86,7 @@ class RevealedValues:
 
 
 def _revealed_parts(base: Part, head: Part) -> Iterator[tuple[Part, Part]]:
-    """Yield the old and the new part of each nested value that was wholly or partly unknown, and is known now."""
+    """Yield the base and head part of each nested value that was wholly or partly unknown, and is known now."""
     if base.value == head.value or not base:
         return
     if base.value == _UNKNOWN_IN_TEMPLATE:
@@ -102,12 +102,14 @@ def _revealed_parts(base: Part, head: Part) -> Iterator[tuple[Part, Part]]:
 
 
 def _same_item(base_list: Part, item: Part, index: int) -> Part:
-    """Return the old list's item with the same `name`, or else at the same index if the items have no names."""
+    """Return the base list's item with the same `name`, or else at the same index if the items have no names."""
     # Variables and parameters have names, and an added one shifts the others.
     name = item["name"].text()
     if name is None or base_list[index]["name"].text() is None:
         return base_list[index]
-    return next((base for base in base_list.each() if base["name"].text() == name), base_list.with_value(None))
+    return next(
+        (base_item for base_item in base_list.each() if base_item["name"].text() == name), base_list.with_value(None)
+    )
 
 
 def _contains_origin(part: Part, origin: Origin) -> bool:
@@ -139,7 +141,7 @@ def _fills_gap(base: str, head: str, value: str) -> bool:
 
 
 def _only_gaps_differ(base: str, head: str) -> bool:
-    """Return whether the two texts have the same words, except where the old word has an unknown."""
+    """Return whether the two texts have the same words, except where the base word has an unknown."""
     base_words = _WORD.findall(base)
     head_words = _WORD.findall(head)
     if len(base_words) != len(head_words):

@@ -56,10 +56,10 @@ class RevertTrials:
         self._budget = TrialBudget(FOR_JOINT_ROLLBACKS if link else FOR_ROLLBACKS, least_cost=_MIN_TRIAL_COST)
         self._catalogue = cache(partial(load_catalogue, request))
         self._with_rollback_of = cache(self._link_reverted)
-        self._trials = cache(lambda code: Trials(partial(self._run_check, code), _is_worse, _risk_without_field))
+        self._trials = cache(lambda code: Trials(partial(self._run_check, code), _is_worse, _key_without_field))
 
     def is_cause(self, fields: Sequence[ChangedField], finding: ReportedFinding) -> bool | None:
-        """Return whether the finding is gone or milder with the old values of these fields; None if not testable."""
+        """Return whether the finding is gone or milder with the base values of these fields; None if not testable."""
         reverted = self._with_rollback_of(tuple(fields))
         if not reverted:
             return None
@@ -68,7 +68,7 @@ class RevertTrials:
             return None
         if self._affects_less(reverted, finding):
             return True
-        return self._trials(finding.code).try_change(fields).is_gone_or_milder(_risk_without_field(finding))
+        return self._trials(finding.code).try_change(fields).is_gone_or_milder(_key_without_field(finding))
 
     def _affects_less(self, reverted: LinkedManifests, finding: ReportedFinding) -> bool:
         """Return whether the rollback spares a flow or write that the finding newly affects."""
@@ -94,23 +94,23 @@ class RevertTrials:
         return {*routes, *field_routes}
 
     def has_with_base_value(self, field: ChangedField, finding: ReportedFinding) -> bool:
-        """Return whether the system has the finding, at least as bad, with the old value of this field."""
+        """Return whether the system has the finding, at least as bad, with the base value of this field."""
         # With `even_if_milder`, the rollback must reproduce both the finding's severity and its exposure.
         return any(
             not _is_worse(finding, reproduced, even_if_milder=True)
             for reproduced in self._findings_like(finding, (field,))
         )
 
-    def has_risk_without(self, fields: Sequence[ChangedField], code: str, risk: FindingKey) -> bool | None:
-        """Return whether the check reports the risk with these fields rolled back; None if not testable."""
+    def has_risk_without(self, fields: Sequence[ChangedField], code: str, key: FindingKey) -> bool | None:
+        """Return whether the check reports this finding key with these fields rolled back; None if not testable."""
         if not self._with_rollback_of(tuple(fields)):
             return None
-        return replace(risk, field=()) in map(_risk_without_field, self._trials(code).findings(tuple(fields)))
+        return replace(key, field=()) in map(_key_without_field, self._trials(code).findings(tuple(fields)))
 
     def _findings_like(self, finding: ReportedFinding, fields: tuple[ChangedField, ...]) -> list[ReportedFinding]:
-        """Return the findings of the same risk that the system has with these fields rolled back."""
-        risk = _risk_without_field(finding)
-        return [other for other in self._trials(finding.code).findings(fields) if _risk_without_field(other) == risk]
+        """Return the findings with the same key that the system has with these fields rolled back."""
+        key = _key_without_field(finding)
+        return [other for other in self._trials(finding.code).findings(fields) if _key_without_field(other) == key]
 
     def _run_check(self, code: str, fields: tuple[ChangedField, ...]) -> Sequence[ReportedFinding]:
         """Run one check on the system with these fields rolled back, and return its findings."""
@@ -123,10 +123,10 @@ class RevertTrials:
 
     def _link_reverted(self, fields: tuple[ChangedField, ...]) -> LinkedManifests | None:
         """Link the head system with these fields rolled back. Return None if it is invalid or the budget is spent."""
-        new = self._pair.head
-        if self._pair.base is None or new is None:
+        head = self._pair.head
+        if self._pair.base is None or head is None:
             return None
-        component_count = len(new.kinds)
+        component_count = len(head.kinds)
         cost = max(_MIN_TRIAL_COST, component_count)
         is_within_budget = self._budget.spend(cost)
         # Trials are compared with the unedited system, so that is linked even without a budget.
@@ -134,7 +134,7 @@ class RevertTrials:
             return None
 
         rewrites = (rollback_of(field, self._pair) for field in fields)
-        edited = load_document(replace(new.document, data=rewritten(new.data, rewrites)))
+        edited = load_document(replace(head.document, data=rewritten(head.data, rewrites)))
         if self._link_with_others is None:
             linked = link_files([edited], self._request, self._catalogue())
         else:
@@ -145,7 +145,7 @@ class RevertTrials:
         # Another team's export may break a reference in both revisions, so the unedited system may have problems.
         if self._link_with_others and not fields:
             return linked
-        return linked if self._has_no_new_problem(linked, new.document.name) else None
+        return linked if self._has_no_new_problem(linked, head.document.name) else None
 
     def _has_no_new_problem(self, linked: LinkedManifests, file: str) -> bool:
         """Return whether a rollback leaves the manifest without link errors, or with no more than it had anyway."""
@@ -157,5 +157,5 @@ class RevertTrials:
         return without_rollback is not None and len(problems) <= len(without_rollback.workspace.problems[file])
 
 
-def _risk_without_field(finding: ReportedFinding) -> FindingKey:
+def _key_without_field(finding: ReportedFinding) -> FindingKey:
     return replace(key_of(finding), field=())

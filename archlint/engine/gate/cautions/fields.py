@@ -51,16 +51,16 @@ def _owner_at(location: FieldLocation | None) -> _CautionOwner | None:
 
 
 def _precautions_of_owner(
-    old: _CautionOwner, new: _CautionOwner, changes: Sequence[ChangedField]
+    base: _CautionOwner, head: _CautionOwner, changes: Sequence[ChangedField]
 ) -> Iterator[tuple[Precaution, ChangedField]]:
-    """Yield a precaution for each change of one element's risky fields, unless the field was unset before."""
+    """Yield a precaution for each change of one element's risky fields, unless the field was unset in the base."""
     # A precaution depends on how the component runs before the change.
-    target = target_of(old.component)._replace(name=new.component.short_label)
+    target = target_of(base.component)._replace(name=head.component.short_label)
     for field in risky_fields(target):
-        for change in _changes_behind(field, changes, new):
-            before, after = _values(field, change, old, new)
+        for change in _changes_behind(field, changes, head):
+            base_value, head_value = _values(field, change, base, head)
             route = format_route(change.location.path, change.location.snapshot.merged)
-            if before != UNSET and (precaution := find_precaution(target, field, before, after, route)):
+            if base_value != UNSET and (precaution := find_precaution(target, field, base_value, head_value, route)):
                 yield precaution, change
 
 
@@ -79,7 +79,7 @@ def _changes_behind(field: str, changes: Sequence[ChangedField], owner: _Caution
 
 
 def _values(field: str, change: ChangedField, base: _CautionOwner, head: _CautionOwner) -> tuple[str, str]:
-    """Return the field's comparable value before and after the change."""
+    """Return the field's comparable value in the base and in the head."""
     # A field's name doesn't say which list item is meant, so the values of an item come from the edit itself.
     is_in_list = any(isinstance(step, int) for step in change.location.path[len(head.element.path) :])
     if is_in_list and change.base and change.head:

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 
 class ChangedKey(NamedTuple):
-    """A key that needs a precaution. If it was removed, `new` is the place of its object or resource."""
+    """A key that needs a precaution. If it was removed, `head` is the place of its object or resource."""
 
     precaution: Precaution
     base: Origin
@@ -43,9 +43,9 @@ def key_precautions(pair: SystemPair) -> Iterator[ChangedKey]:
             yield from _changed_keys(change.before, change.after, pair)
 
 
-def _changed_keys(before: Object | Resource, after: Object | Resource, pair: SystemPair) -> Iterator[ChangedKey]:
+def _changed_keys(base: Object | Resource, head: Object | Resource, pair: SystemPair) -> Iterator[ChangedKey]:
     """Yield each key of an object or resource whose edit needs a precaution. Skip unresolved values."""
-    component = _old_component(before.address, pair)
+    component = _base_component(base.address, pair)
     if component is None:
         return
     target = target_of(component)
@@ -54,21 +54,23 @@ def _changed_keys(before: Object | Resource, after: Object | Resource, pair: Sys
         if not is_deployment_key:
             continue
         key_path = FixStep.at(field.removeprefix(KEY))
-        old = current_part(key_path, _body(before))
-        new = current_part(key_path, _body(after))
-        if not old or not is_certain(old) or not _is_known(key_path, _body(after)):
+        base_part = current_part(key_path, _body(base))
+        head_part = current_part(key_path, _body(head))
+        if not base_part or not is_certain(base_part) or not _is_known(key_path, _body(head)):
             continue
-        precaution = find_precaution(target, field, _value(field, old), _value(field, new), route_of(component))
+        precaution = find_precaution(
+            target, field, _value(field, base_part), _value(field, head_part), route_of(component)
+        )
         if precaution is None:
             continue
-        if new:
-            yield ChangedKey(precaution, old.origin, new.origin, is_removed=False)
+        if head_part:
+            yield ChangedKey(precaution, base_part.origin, head_part.origin, is_removed=False)
         else:
-            base_key_origin = enclosing_part(key_path, _body(before)).written_key(key_path.key)
-            yield ChangedKey(precaution, base_key_origin, after.origin, is_removed=True)
+            base_key_origin = enclosing_part(key_path, _body(base)).written_key(key_path.key)
+            yield ChangedKey(precaution, base_key_origin, head.origin, is_removed=True)
 
 
-def _old_component(address: Address, pair: SystemPair) -> Component | None:
+def _base_component(address: Address, pair: SystemPair) -> Component | None:
     addresses = pair.base_draft.addresses if pair.base_draft else {}
     name = next((name for name, known in addresses.items() if known == address), None)
     return pair.base.system.components.get(name) if name and pair.base and pair.base.system else None

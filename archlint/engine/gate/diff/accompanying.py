@@ -1,4 +1,4 @@
-"""Finds the edits of deployment settings and cited code which show that production changes along with a blank."""
+"""Finds the edits of settings and cited code which show that production changes along with a newly declared value."""
 
 from __future__ import annotations
 
@@ -31,12 +31,12 @@ class AccompanyingEdits:
         self._citations = cache(lambda snapshot: self._code.head_citations(snapshot.manifest))
         self._settings_of = cache(self._find_settings)
 
-    def file_changed_with(self, blank: FieldValue) -> str:
+    def file_changed_with(self, field: FieldValue) -> str:
         """Return the file in which code or a setting behind the newly set field changes, or "" if there is none."""
         # A measurement describes production as it already runs, whatever else the change edits.
-        if blank.origin is not None and blank.origin.is_measured:
+        if field.origin is not None and field.origin.is_measured:
             return ""
-        return next(self._files_of_code(blank), "") or next(self._files_of_settings(blank), "")
+        return next(self._files_of_code(field), "") or next(self._files_of_settings(field), "")
 
     def _files_of_code(self, field: FieldValue) -> Iterator[str]:
         """Yield the files in which the change writes code that the newly set field, or a mapping around it, cites."""

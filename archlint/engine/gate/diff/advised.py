@@ -23,7 +23,7 @@ def is_advised(edit: ClassifiedEdit, matching: FindingMatches) -> bool:
     # A new partition key needs a new table, also if a Fix asked for it.
     if location is None or head is None or head.is_mapping or edit.has_effect("replaced"):
         return False
-    advised = (value for base in matching.unmatched_base if base.severity >= WARNING for value in base.advised)
+    advised = (value for finding in matching.unmatched_base if finding.severity >= WARNING for value in finding.advised)
     return any(_has_same_effect(value, location, head.data) for value in advised)
 
 

@@ -113,13 +113,15 @@ class EditClassifier:
         safeguard = effect.name
         if not is_removed or not safeguard:
             return False
-        return any((safeguard, part) in self._added_safeguards for part in elements_near(change))
+        return any((safeguard, element) in self._added_safeguards for element in elements_near(change))
 
     @cached_property
     def _added_safeguards(self) -> set[tuple[str, Route]]:
-        """Return the name of each safeguard that a new field gives, with the part that it is for."""
+        """Return the name of each safeguard that a new field gives, with the element that it is for."""
         added = (change for change in self._changes.values() if change.base is None)
-        return {(name, part) for change in added for name in safeguards_in(change) for part in elements_near(change)}
+        return {
+            (name, element) for change in added for name in safeguards_in(change) for element in elements_near(change)
+        }
 
 
 def _only_moves_traffic(change: ChangedField) -> bool:

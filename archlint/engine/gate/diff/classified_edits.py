@@ -42,7 +42,7 @@ class ClassifiedEdit:
 
     @property
     def shown_at(self) -> FieldLocation:
-        """Return the location by which reports name the edit. A thing that is gone has only its old one."""
+        """Return the location by which reports name the edit. A subject that is gone has only its base location."""
         base = self.change.base
         return (
             FieldLocation(base.snapshot, base.path)
@@ -57,15 +57,15 @@ class ClassifiedEdit:
     @property
     def component(self) -> str:
         """Return the name of the component or topic that the edit is in, or ""."""
-        part = element_at(self.pair.name, self.change.route)
-        return part.name if part and part.namespace == COMPONENT else ""
+        element = element_at(self.pair.name, self.change.route)
+        return element.name if element and element.namespace == COMPONENT else ""
 
     def has_effect(self, *kinds: str) -> bool:
         return self.effect is not None and self.effect.kind in kinds
 
     @property
     def deletes_or_relaxes(self) -> bool:
-        """Return whether the edit deletes or eases a value that can be put back."""
+        """Return whether the edit deletes or relaxes a value that can be put back."""
         change = self.change
         if self.is_only_named:  # the old value belongs to another element, whose work this one only partly takes
             return False
@@ -77,28 +77,28 @@ class ClassifiedEdit:
 class ClassifiedEdits:
     """The edits of all systems of a change. `declared` has those that manifests make, and `of` all of one system.
 
-    A manifest describes the first production environment, so its edits are only checked if `is_first` is set.
+    A manifest describes the primary environment, so its edits are only checked if `is_first` is set.
     """
 
     def __init__(self, pairing: ElementPairing, is_first: bool) -> None:
-        self._is_first_production = is_first
+        self._is_primary = is_first
         self.pairing = pairing
         self.of = cache(self._classify_edits)
         self._diffs: dict[tuple[ElementPairing, str, str], list[ChangedField]] = {}
         scopes = (snapshot.report.scope.systems for snapshot in (pairing.base, pairing.head))
-        self._valid_before, self._valid_after = scopes
+        self._valid_in_base, self._valid_in_head = scopes
 
     @cached_property
     def pairs(self) -> list[SystemPair]:
-        """Return the systems that the change may edit. One whose manifest has an error on a side is left out."""
+        """Return the systems that the change may edit. One whose manifest has an error in a revision is left out."""
         head = self.pairing.head
-        is_all_read = len(self._valid_after) >= len(head.sources)
+        is_all_read = len(self._valid_in_head) >= len(head.sources)
         pairs = []
         for pair in changed_pairs(self.pairing):
-            if pair.base is not None and pair.base_name not in self._valid_before:
+            if pair.base is not None and pair.base_name not in self._valid_in_base:
                 continue
             # A system that seems deleted may be in a manifest that no longer loads.
-            is_known_in_head = pair.name in self._valid_after if pair.head else is_all_read
+            is_known_in_head = pair.name in self._valid_in_head if pair.head else is_all_read
             if is_known_in_head:
                 pairs.append(pair)
         return pairs
@@ -106,7 +106,7 @@ class ClassifiedEdits:
     @cached_property
     def edited_pairs(self) -> list[SystemPair]:
         """Return the systems whose manifest edits are checked in this comparison."""
-        return self.pairs_with_edited_manifest if self._is_first_production else []
+        return self.pairs_with_edited_manifest if self._is_primary else []
 
     @cached_property
     def pairs_with_edited_manifest(self) -> list[SystemPair]:
@@ -118,7 +118,7 @@ class ClassifiedEdits:
 
     @cached_property
     def deleted_or_relaxed(self) -> list[ClassifiedEdit]:
-        """Return the edits that delete or ease a value, unless its work is retired or a new technology provides it."""
+        """Return the edits that delete or relax a value, unless its work is retired or a new technology provides it."""
         edits = (edit for edit in self.declared if edit.deletes_or_relaxes)
         return [edit for edit in edits if not (self._is_retired(edit) or is_brought_by_technology(edit.change))]
 
@@ -126,12 +126,12 @@ class ClassifiedEdits:
     def may_end_a_consume(self) -> bool:
         """Return whether a topic may lose a consumer, because a workload is deleted or traffic or work moves.
 
-        Manifests only describe the first production environment, so this is False for any other.
+        Manifests only describe the primary environment, so this is False for any other.
         """
         pairing = self.pairing
         # An orphan is a component in a manifest that no file deploys.
         loses_workload = bool(pairing.head.orphans - pairing.base.orphans)
-        return self._is_first_production and (loses_workload or pairing.moves_traffic or pairing.may_move_work)
+        return self._is_primary and (loses_workload or pairing.moves_traffic or pairing.may_move_work)
 
     @cached_property
     def pairs_with_stopped_service(self) -> list[SystemPair]:
@@ -141,7 +141,7 @@ class ClassifiedEdits:
 
     @cached_property
     def has_same_facts(self) -> bool:
-        """Return whether the change only renames parts of plain manifests, or reformats them."""
+        """Return whether the change only renames elements of plain manifests, or reformats them."""
         pairing = self.pairing
         pairs = changed_pairs(pairing)
         if not pairs:
@@ -159,9 +159,9 @@ class ClassifiedEdits:
         # Some changes aren't listed as edits: a service that becomes a standby, a move, and a new order of calls.
         if pairing.standbys:
             return False
-        parts = pairing.former.items()
-        has_moves = any(pairing.head_name(base.system) != head.system for head, base in parts)
-        return not has_moves and not any(_has_reordered_calls(pairing, base, head) for head, base in parts)
+        elements = pairing.former.items()
+        has_moves = any(pairing.head_name(base.system) != head.system for head, base in elements)
+        return not has_moves and not any(_has_reordered_calls(pairing, base, head) for head, base in elements)
 
     def diff(self, pair: SystemPair) -> list[ChangedField]:
         """Return the fields of a system that differ between the two snapshots of its pairing. They are cached."""
@@ -176,9 +176,9 @@ class ClassifiedEdits:
         for pair in self.pairs_with_edited_manifest:
             for edit in self.of(pair):
                 for value in filter(is_measurement, edit.change.leaves()):
-                    new = value.head
-                    if value.base_location and new and new.origin:
-                        rewrites.append(Rewrite(value.base_location, new.data, new.origin.text))
+                    head = value.head
+                    if value.base_location and head and head.origin:
+                        rewrites.append(Rewrite(value.base_location, head.data, head.origin.text))
         return rewrites
 
     def base_values(self, worst: Sequence[ClassifiedEdit] = ()) -> list[Rewrite]:
@@ -210,8 +210,8 @@ class ClassifiedEdits:
         """Return the components and links that take over, or may take over, the work of others in the base."""
         pairing = self.pairing
         successors = list(self.moved_work.all()) if self.moved_work else []
-        services = (part for part, (_, path) in pairing.head_elements.items() if path[0] == "services")
-        adds_service = any(pairing.is_declared(part) and part not in pairing.former for part in services)
+        services = (element for element, (_, path) in pairing.head_elements.items() if path[0] == "services")
+        adds_service = any(pairing.is_declared(element) and element not in pairing.former for element in services)
         # A new service may be split off from an existing one, even if nothing is removed.
         if adds_service:
             from archlint.engine.gate.diff.peers import additions_unlike_peers
@@ -224,7 +224,7 @@ class ClassifiedEdits:
         changes = self.diff(pair)
         classifier = EditClassifier(changes)
         edits = [ClassifiedEdit(pair, change, classifier.effect_of(change), _is_declared(change)) for change in changes]
-        # List each field once, even if its element takes over from several others. Successors take precedence.
+        # List each field once, even if its element takes over from several others. Full successors take precedence.
         named = {edit.change.route for edit in edits if edit.effect}
         for successor in sorted(self.successors, key=lambda successor: not successor.is_full):
             if successor.system != pair.name:
@@ -242,10 +242,10 @@ class ClassifiedEdits:
             return False
         key = base.path[-1] if isinstance(base.path[-1], str) else ""
         targets = (target for _, target in references_in(base.data, base.snapshot, key))
-        refers_to_removed_part = any(
+        refers_to_removed_element = any(
             target in self.pairing.base_elements and not self._stays(target) for target in targets
         )
-        if refers_to_removed_part:
+        if refers_to_removed_element:
             return True
 
         is_whole_flow = base.is_whole and base.path[0] == "flows"
@@ -264,18 +264,18 @@ def _has_edited_manifest(pair: SystemPair) -> bool:
     return pair.base is None or pair.base.document.text != pair.head.document.text
 
 
-def _has_reordered_calls(pairing: ElementPairing, old: ElementId, new: ElementId) -> bool:
+def _has_reordered_calls(pairing: ElementPairing, base: ElementId, head: ElementId) -> bool:
     """Return whether a component, or one of its operations, lists its calls in a different order."""
-    before = pairing.base_field(old)
-    after = pairing.head_field(new)
-    callers = [(before, after)]
-    if "operations" in before.inner:
-        for name, base_operation in before.inner["operations"].inner.items():
-            callers.append((base_operation, after.inner["operations"].inner[name]))
+    base_field = pairing.base_field(base)
+    head_field = pairing.head_field(head)
+    callers = [(base_field, head_field)]
+    if "operations" in base_field.inner:
+        for name, base_operation in base_field.inner["operations"].inner.items():
+            callers.append((base_operation, head_field.inner["operations"].inner[name]))
     for base_caller, head_caller in callers:
         base_calls = base_caller.inner.get("calls")
         head_calls = head_caller.inner.get("calls")
-        for call in pairing.paired_items(base_calls, head_calls, new.system):
+        for call in pairing.paired_items(base_calls, head_calls, head.system):
             # The last step of a call's path is its index in the list.
             if call.base and call.head and call.base.path[-1] != call.head.path[-1]:
                 return True
@@ -303,7 +303,7 @@ def _lost_in(
 ) -> Iterator[ClassifiedEdit]:
     """Yield an edit for each safeguard that is lost when another element takes over work.
 
-    If the new element fully replaces the old one, also yield the other differences that have an effect.
+    If that element is a full successor, also yield the other differences that have an effect.
     """
     changes = differences_from(successor, pair)
     classifier = EditClassifier([*system_changes, *changes])

@@ -31,8 +31,8 @@ class CoverageDiff:
         self._pair = pair
         self._file = file
         self._changed = changed
-        self._before = (pair.base_draft.inventory if pair.base_draft and pair.revisions else None) or Contents()
-        self._after = (pair.head_draft.inventory if pair.head_draft and pair.revisions else None) or Contents()
+        self._base_inventory = (pair.base_draft.inventory if pair.base_draft and pair.revisions else None) or Contents()
+        self._head_inventory = (pair.head_draft.inventory if pair.head_draft and pair.revisions else None) or Contents()
 
     @cached_property
     def lost(self) -> list[Entry]:
@@ -42,7 +42,7 @@ class CoverageDiff:
         """
         unread = [
             entry
-            for entry in _unread_only_in(self._after, self._before)
+            for entry in _unread_only_in(self._head_inventory, self._base_inventory)
             if entry.is_rejected or self._may_hold_vanished(entry)
         ]
         if not self.vanished or self._loses_only_plain_objects:
@@ -53,9 +53,9 @@ class CoverageDiff:
         return self._lost_within_read_files()
 
     def _parts_skipped_whole(self) -> list[Entry]:
-        """Return the skipped parts that were production before, and those into which production files have moved."""
-        base_read = {entry.path for entry in self._before.of("deploys")}
-        no_longer_read = base_read - {entry.path for entry in self._after.of("deploys")}
+        """Return the skipped parts that were production in the base, or into which production files have moved."""
+        base_read = {entry.path for entry in self._base_inventory.of("deploys")}
+        no_longer_read = base_read - {entry.path for entry in self._head_inventory.of("deploys")}
         former_production = [
             entry
             for entry in self._newly_skipped
@@ -67,7 +67,7 @@ class CoverageDiff:
     @cached_property
     def regained(self) -> list[Entry]:
         """Return the parts that were unread in the base revision only."""
-        return _unread_only_in(self._before, self._after)
+        return _unread_only_in(self._base_inventory, self._head_inventory)
 
     def follows_from_lost(self, edit: Edit) -> bool:
         """Return whether a value differs because a part is no longer read, and not because its line was edited."""
@@ -135,7 +135,7 @@ class CoverageDiff:
 
     @cached_property
     def _vanished_files(self) -> dict[Address, str]:
-        """Return the old file of each object and resource that only the base revision has, by address."""
+        """Return the base file of each object and resource that only the base revision has, by address."""
         changes = self._pair.revisions.changes if self._pair.revisions else ()
         vanished = (change.before for change in changes if change.before and not change.after)
         return {subject.address: subject.origin.file.name for subject in vanished}
@@ -191,8 +191,8 @@ class CoverageDiff:
     @cached_property
     def _newly_skipped(self) -> list[Entry]:
         """Return the parts that only the head skips, such as tests or staging, or [] if nothing has vanished."""
-        known = {(entry.path, entry.role, entry.environment) for entry in self._before.entries}
-        aside = (entry for entry in self._after.entries if entry.role not in _HARMLESS_ROLES)
+        known = {(entry.path, entry.role, entry.environment) for entry in self._base_inventory.entries}
+        aside = (entry for entry in self._head_inventory.entries if entry.role not in _HARMLESS_ROLES)
         return [entry for entry in aside if (entry.path, entry.role, entry.environment) not in known and self.vanished]
 
     def _is_unexpectedly_skipped(self, skipped: Entry) -> bool:
@@ -201,14 +201,14 @@ class CoverageDiff:
         Skipping `wiki-dev` once `wiki` is added is expected, because it always had `dev` in its name.
         """
         environment = skipped.environment
-        if not environment or environment in self._before.environments:
+        if not environment or environment in self._base_inventory.environments:
             return True
         if self._was_named_after_environment(skipped):
             return False
         is_named_in_path = _count_word(environment, skipped.path) > 0
         if is_named_in_path:
             # The path was only a sign if the base already had it.
-            was_listed = any(entry.path == skipped.path for entry in self._before.entries)
+            was_listed = any(entry.path == skipped.path for entry in self._base_inventory.entries)
             return not was_listed and not self._file(skipped.path).base
         if self._names_environment_more_often(skipped):
             return True
@@ -223,12 +223,12 @@ class CoverageDiff:
         name = aside.environment
         return (
             bool(name)
-            and name not in self._before.environments
+            and name not in self._base_inventory.environments
             and all(_count_word(name, vanished_name) for vanished_name in self.vanished)
         )
 
     def _names_environment_more_often(self, aside: Entry) -> bool:
-        """Return whether the entry's file mentions its environment more often than before."""
+        """Return whether the entry's file mentions its environment more often than in the base."""
         file = self._file(aside.path)
         return _count_word(aside.environment, "\n".join(file.head)) > _count_word(
             aside.environment, "\n".join(file.base)
@@ -239,7 +239,7 @@ class CoverageDiff:
         deleted = self._files_gone_from_production()
         if not deleted:
             return
-        for entry in self._after.entries:
+        for entry in self._head_inventory.entries:
             if entry.role in _HARMLESS_ROLES:
                 continue
             changed_files = [self._file(name) for name in self._changed if f"{name}/".startswith(f"{entry.path}/")]
@@ -284,7 +284,7 @@ class CoverageDiff:
             entry for entry in self._newly_skipped if entry.environment and (unresolved or entry.path in vanished_from)
         ]
         skipped_in_same_files = (
-            entry for entry in self._after.entries if entry.environment and entry.path in vanished_from
+            entry for entry in self._head_inventory.entries if entry.environment and entry.path in vanished_from
         )
         unexpected = list(filter(self._is_unexpectedly_skipped, newly_skipped))
         unexpected += filter(self._names_environment_more_often, skipped_in_same_files)
@@ -322,21 +322,21 @@ def _count_word(name: str, text: str) -> int:
     return len(re.findall(f"{word_start}(?i:{re.escape(name)}){word_end}", text))
 
 
-def _unread_only_in(snapshot: Contents, other: Contents) -> list[Entry]:
-    """Return the unread parts of `snapshot` that `other` does not have, not even in another file."""
-    entries_in_snapshot = {(entry.path, entry.reason) for entry in snapshot.entries}
+def _unread_only_in(inventory: Contents, other: Contents) -> list[Entry]:
+    """Return the unread parts of `inventory` that `other` does not have, not even in another file."""
+    entries_in_inventory = {(entry.path, entry.reason) for entry in inventory.entries}
     unread_in_other = set()
     possibly_moved = set()
     for entry in other.of("unread"):
         unread_in_other.add((entry.path, entry.form, entry.is_rejected))
-        if (entry.path, entry.reason) not in entries_in_snapshot:
+        if (entry.path, entry.reason) not in entries_in_inventory:
             possibly_moved.add(_key_without_path(entry))
-    only_in_snapshot = []
-    for entry in snapshot.of("unread"):
+    only_in_inventory = []
+    for entry in inventory.of("unread"):
         is_in_both = (entry.path, entry.form, entry.is_rejected) in unread_in_other
         if not is_in_both and _key_without_path(entry) not in possibly_moved:
-            only_in_snapshot.append(entry)
-    return only_in_snapshot
+            only_in_inventory.append(entry)
+    return only_in_inventory
 
 
 def _key_without_path(entry: Entry) -> tuple[str, str]:

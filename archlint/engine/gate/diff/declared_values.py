@@ -1,4 +1,4 @@
-"""Finds the manifest edits that fill in a blank about something that exists. Any other edit is a change."""
+"""Finds the manifest edits that newly declare a value of something that exists. Any other edit is a change."""
 
 from __future__ import annotations
 
@@ -33,15 +33,15 @@ _NAMES_OF_PARTITION_KEY = (("partition_key",), ("partition_key", "name"), ("key"
 
 
 def newly_declared_values(changes: Sequence[ChangedField], pairing: ElementPairing) -> Iterator[ChangedField]:
-    """Yield the newly set values ("blanks") that only describe what exists, given all edits of a system."""
+    """Yield the newly declared values, which only describe what exists, given all edits of a system."""
     for change in newly_set_fields(changes):
-        if not (_names_new_part(change, pairing) or _replaces_a_number(change)):
-            yield from _blanks_in(change)
+        if not (_names_new_element(change, pairing) or _replaces_a_number(change)):
+            yield from _newly_declared_in(change)
     for link in changes:
         if not _confirms_link(link, pairing):
             continue
         yield link
-        yield from _blanks_in(link)
+        yield from _newly_declared_in(link)
 
 
 def newly_declared_links(pair: SystemPair) -> Iterator[ChangedField]:
@@ -58,10 +58,15 @@ def newly_declared_links(pair: SystemPair) -> Iterator[ChangedField]:
             continue
         route = route_steps(route_of(link))
         if route in base_links:
-            for key, base in field_at(pair.base, base_links[route].path).inner.items():
+            for key, base_field in field_at(pair.base, base_links[route].path).inner.items():
                 if key in _IDENTITY_KEYS:
                     yield ChangedField(
-                        (*route, key), base, None, FieldLocation(pair.base, base.path), None, has_other_value=False
+                        (*route, key),
+                        base_field,
+                        None,
+                        FieldLocation(pair.base, base_field.path),
+                        None,
+                        has_other_value=False,
                     )
 
 
@@ -70,24 +75,24 @@ def _links_of(snapshot: SystemSnapshot) -> list[Element]:
     return [item for item in dict.fromkeys(items) if isinstance(item, Item)]
 
 
-def as_base_rewrites(blanks: Sequence[ChangedField]) -> Iterator[Rewrite]:
-    """Yield the rewrites that copy these newly documented values and links into the base revision."""
-    for blank in blanks:
-        location = blank.base_location
+def as_base_rewrites(declared: Sequence[ChangedField]) -> Iterator[Rewrite]:
+    """Yield the rewrites that copy these newly declared values and links into the base revision."""
+    for value in declared:
+        location = value.base_location
         if location is None:
             continue
         is_inside_new_link = NEW_ITEM in location.path[:-1]
         if is_inside_new_link:  # it is written together with that link
             continue
         is_link = location.path[-1] == NEW_ITEM
-        yield Rewrite(location, _link_with(blank.either, blanks) if is_link else blank.either.data)
+        yield Rewrite(location, _link_with(value.either, declared) if is_link else value.either.data)
 
 
-def _link_with(link: FieldValue, blanks: Sequence[ChangedField]) -> dict[str, object]:
-    """Return the link's data, reduced to its identifying keys and the `blanks` inside it."""
+def _link_with(link: FieldValue, declared: Sequence[ChangedField]) -> dict[str, object]:
+    """Return the link's data, reduced to its identifying keys and the `declared` values inside it."""
     tree = TreeCopy({key: link.data[key] for key in link.data if key in _IDENTITY_KEYS})
     depth = len(link.path)
-    for field in (blank.either for blank in blanks):
+    for field in (value.either for value in declared):
         if field.snapshot is link.snapshot and field.path[:depth] == link.path and field.path[depth:]:
             tree.put(field.path[depth:], field.data)
     return tree.data
@@ -103,7 +108,7 @@ def _confirms_link(change: ChangedField, pairing: ElementPairing) -> bool:
     if not is_added_by_manifest:
         return False
     holder = element_at(location.snapshot, location.path[:2])
-    if location.path[-2] not in EDGE_KEYS or not isinstance(holder, Component) or _names_new_part(change, pairing):
+    if location.path[-2] not in EDGE_KEYS or not isinstance(holder, Component) or _names_new_element(change, pairing):
         return False
     imported: set[str] = set()
     for edge in holder.outgoing:
@@ -138,7 +143,7 @@ def with_other_key(change: ChangedField) -> Element | None:
 
 
 def newly_set_fields(changes: Sequence[ChangedField]) -> Iterator[ChangedField]:
-    """Yield the fields that are set for the first time, on a part or link that stays the same."""
+    """Yield the fields that are set for the first time, on an element or link that stays the same."""
     replaced = replaced_routes(changes)
     for change in filter(_is_newly_set, changes):
         subjects = (change.route, *elements_near(change))
@@ -151,8 +156,8 @@ def _is_newly_set(change: ChangedField) -> bool:
     if change.head is None or change.base_location is None or change.base_location.path[-1] == NEW_ITEM:
         return False
     owner = owner_of(change.head.path)
-    is_part = len(owner.path) > 1 and not owner.keys
-    return not is_part and (change.base is None or _is_assumed_by_importer(change.base))
+    is_element = len(owner.path) > 1 and not owner.keys
+    return not is_element and (change.base is None or _is_assumed_by_importer(change.base))
 
 
 def _is_assumed_by_importer(field: FieldValue) -> bool:
@@ -183,18 +188,18 @@ def _technology_of(field: FieldValue) -> str:
     return technology or str(field.data).partition("@")[0]
 
 
-def _names_new_part(change: ChangedField, pairing: ElementPairing) -> bool:
+def _names_new_element(change: ChangedField, pairing: ElementPairing) -> bool:
     """Return whether the edited value refers to a component, topic or flow that the change adds."""
     references = references_in(change.either.data, change.either.snapshot, change.route[-1])
-    return any(part in pairing.head_elements and part not in pairing.base_elements for _, part in references)
+    return any(element in pairing.head_elements and element not in pairing.base_elements for _, element in references)
 
 
 def _replaces_a_number(change: ChangedField) -> bool:
     """Return whether a number takes the place of one under another key, as `rate` may replace `share`."""
     if change.base_location is None or not change.either.is_number:
         return False
-    base = _fields_beside(change.base_location)
-    return any(base[key].is_number for key in base.keys() - _fields_beside(change.location).keys())
+    base_fields = _fields_beside(change.base_location)
+    return any(base_fields[key].is_number for key in base_fields.keys() - _fields_beside(change.location).keys())
 
 
 def _fields_beside(location: FieldLocation) -> dict[str, FieldValue]:
@@ -202,8 +207,8 @@ def _fields_beside(location: FieldLocation) -> dict[str, FieldValue]:
     return {} if value_at(location.snapshot.merged, parent) is ABSENT else field_at(location.snapshot, parent).inner
 
 
-def _blanks_in(change: ChangedField) -> Iterator[ChangedField]:
-    """Yield the single values in a newly set field that only document production ("blanks").
+def _newly_declared_in(change: ChangedField) -> Iterator[ChangedField]:
+    """Yield the single values in a newly set field that only document production.
 
     Left out are values that add work or override a safe default, and those that files or `settings` already gave.
     """
@@ -211,7 +216,7 @@ def _blanks_in(change: ChangedField) -> Iterator[ChangedField]:
         return
     field = change.either
     for key, inner in field.inner.items():
-        yield from _blanks_in(change.inside(key, None, inner))
+        yield from _newly_declared_in(change.inside(key, None, inner))
     if not (field.inner or field.snapshot.is_drafted(field.path) or _was_set_by_settings(change)):
         yield change
 

@@ -1,4 +1,4 @@
-"""Looks up the effect of a manifest edit: a weaker safeguard, an eased demand, a deleted fact, or none."""
+"""Looks up the effect of a manifest edit: a weaker safeguard, a relaxed demand, a deleted fact, or none."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from archlint.engine.findings.listed_edits import EffectKind
 
 MEASURABLE = ("load", "capacity", "time", "availability")
-"""The kinds of eased value that a measurement can justify. An SLO isn't one of them."""
+"""The kinds of relaxed value that a measurement can justify. An SLO isn't one of them."""
 _NOT_SET = "-"
 _WORST_VALUES = {"0": 0, "1": 1, "off": False}
 _SET = "set"
@@ -40,7 +40,7 @@ class _EffectRow(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class EditEffect:
-    """What an edit means. `name` is that of its row: the safeguard, the cut, or what is eased.
+    """What an edit means. `name` is that of its row: the safeguard, the cut, or what is relaxed.
 
     For a deleted safeguard, `worst` has the worst-case values to check instead, by their keys below the field.
     """
@@ -121,7 +121,7 @@ def _owner_and_keys(change: ChangedField) -> tuple[str, tuple[str, ...]]:
 
 
 def _values_compared(change: ChangedField) -> Iterator[tuple[tuple[str, ...], Any, Any]]:
-    """Yield (keys below the field, old value, new value) for the edited field itself.
+    """Yield (keys below the field, base value, head value) for the edited field itself.
 
     If `none` replaces a mapping, also yield that for each value that the mapping had.
     """

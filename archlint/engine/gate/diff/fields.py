@@ -26,12 +26,12 @@ LINKING_KEYS = frozenset({*EDGE_KEYS, "operations", "to", "from", "on", "any_of"
 """The keys that hold links, or name their ends."""
 _UNNAMED_SECTIONS = ("system", "as_of", "topology", "operations", "verification", "guards")
 _COLLECTIONS = frozenset({*EDGE_KEYS, SETTINGS, "operations", "guards"})
-"""If one of these comes or goes, each thing in it is an edit of its own."""
+"""If one of these comes or goes, each item in it is an edit of its own."""
 
 
 @dataclass(frozen=True, slots=True)
 class ChangedField:
-    """The old and new value at a route, which uses the head's names. A value that isn't set is None.
+    """The base and head value at a route, which uses the head's names. A value that isn't set is None.
 
     The locations say where the value is or would be. They are None in a revision that lacks its system or broker.
     """
@@ -46,7 +46,7 @@ class ChangedField:
 
     @property
     def either(self) -> FieldValue:
-        """Return the new value, or else the old."""
+        """Return the head value, or else the base value."""
         field = self.head or self.base
         assert field is not None
         return field
@@ -97,7 +97,7 @@ def _location_of_item(items: FieldLocation | None, item: FieldValue | None) -> F
 
 
 def differences(pair: SystemPair) -> list[ChangedField]:
-    """Return a system's edits, each at the outermost path that differs. An added or removed part is one edit."""
+    """Return a system's edits, each at the outermost path that differs. An added or removed element is one edit."""
     walk = _SystemDiffer(pair)
     return [*walk.sections(), *walk.parts(), *walk.removed_parts()]
 
@@ -121,7 +121,7 @@ def single_values(pair: SystemPair, changes: Iterable[ChangedField]) -> dict[Rou
         if change.has_other_value:
             leaves += change.leaves()
     if pair.base is None or pair.head is None:
-        # In an added or removed system, only parts that move between systems have two values to compare.
+        # In an added or removed system, only elements that move between systems have two values to compare.
         leaves = [leaf for leaf in leaves if leaf.base_location and leaf.head_location]
     whole_elements = {leaf.route for leaf in leaves if leaf.either.is_whole}
     outermost = []
@@ -178,70 +178,70 @@ def overlap(route: Route, other: Route) -> bool:
 
 
 class _SystemDiffer:
-    """Walks both versions of a system in parallel."""
+    """Walks both snapshots of a system in parallel."""
 
     def __init__(self, pair: SystemPair) -> None:
         self._pair = pair
         self._pairing = pair.pairing
-        self._old = self._pairing.base_systems.get(pair.base_name)
-        self._new = self._pairing.head_systems.get(pair.name)
+        self._base = self._pairing.base_systems.get(pair.base_name)
+        self._head = self._pairing.head_systems.get(pair.name)
 
     def sections(self) -> Iterator[ChangedField]:
-        """Yield the edits in the sections that have no named parts, such as `system` and `topology`."""
-        if self._old is None or self._new is None:
+        """Yield the edits in the sections that have no named elements, such as `system` and `topology`."""
+        if self._base is None or self._head is None:
             return
         for section in _UNNAMED_SECTIONS:
-            snapshots = (self._old, self._new)
+            snapshots = (self._base, self._head)
             # An empty list counts as a missing section.
             base, head = (
                 field_at(snapshot, (section,)) if snapshot.merged.get(section, []) != [] else None
                 for snapshot in snapshots
             )
             if base or head:
-                locations = FieldLocation(self._old, (section,)), FieldLocation(self._new, (section,))
+                locations = FieldLocation(self._base, (section,)), FieldLocation(self._head, (section,))
                 changes = self._compare(ChangedField((section,), base, head, *locations))
                 # A renamed system is listed separately.
                 yield from (change for change in changes if change.route != ("system", "name"))
 
     def parts(self) -> Iterator[ChangedField]:
-        """Yield each added part, and the edits inside the parts that both revisions have."""
+        """Yield each added element, and the edits inside the elements that both revisions have."""
         pairing = self._pairing
-        for part, (snapshot, path) in pairing.head_elements.items():
-            if snapshot is not self._new:
+        for element, (snapshot, path) in pairing.head_elements.items():
+            if snapshot is not self._head:
                 continue
-            former = pairing.former.get(part)
+            former = pairing.former.get(element)
             if former is None:
-                base_location = FieldLocation(self._old, path) if self._old else None
+                base_location = FieldLocation(self._base, path) if self._base else None
                 yield ChangedField(
-                    part.route, None, pairing.head_field(part), base_location, FieldLocation(snapshot, path)
+                    element.route, None, pairing.head_field(element), base_location, FieldLocation(snapshot, path)
                 )
-            elif not pairing.is_unchanged(former, part):
+            elif not pairing.is_unchanged(former, element):
                 base = pairing.base_field(former)
-                head = pairing.head_field(part)
+                head = pairing.head_field(element)
                 locations = FieldLocation(base.snapshot, base.path), FieldLocation(snapshot, path)
-                yield from self.compare_mappings(ChangedField(part.route, base, head, *locations), base, head)
+                yield from self.compare_mappings(ChangedField(element.route, base, head, *locations), base, head)
 
     def removed_parts(self) -> Iterator[ChangedField]:
         pairing = self._pairing
-        for part, (snapshot, path) in pairing.base_elements.items():
-            if snapshot is self._old and (now := pairing.head_element(part)) not in pairing.head_elements:
+        for element, (snapshot, path) in pairing.base_elements.items():
+            if snapshot is self._base and (head_element := pairing.head_element(element)) not in pairing.head_elements:
                 yield ChangedField(
-                    now.route,
-                    pairing.base_field(part),
+                    head_element.route,
+                    pairing.base_field(element),
                     None,
                     FieldLocation(snapshot, path),
-                    self._location_of_removed(now, path),
+                    self._location_of_removed(head_element, path),
                 )
 
     def _location_of_removed(self, removed: ElementId, base_path: Path) -> FieldLocation | None:
-        """Return where a removed part would be now."""
-        if not self._new:
+        """Return where a removed element would be in the head."""
+        if not self._head:
             return None
         section = base_path[0]  # a route doesn't say which section a component is in
-        return FieldLocation(self._new, (section, *removed.route[1:]))
+        return FieldLocation(self._head, (section, *removed.route[1:]))
 
     def _compare(self, change: ChangedField) -> Iterator[ChangedField]:
-        """Yield the differences between an old and a new value, descending into mappings and lists."""
+        """Yield the differences between a base and a head value, descending into mappings and lists."""
         base = change.base
         head = change.head
         key = change.route[-1]
@@ -249,12 +249,12 @@ class _SystemDiffer:
             # Expand a short form such as `replicas: 3`, so that it can be compared with the long form.
             base = base.as_mapping(key)
             head = head.as_mapping(key)
-        snapshots = [field for field in (base, head) if field]
+        fields = [field for field in (base, head) if field]
         # A collection such as `calls` is compared item by item, even if only one revision has it.
-        compares_contents = len(snapshots) == 2 or key in _COLLECTIONS
-        if compares_contents and all(field.is_mapping for field in snapshots):
+        compares_contents = len(fields) == 2 or key in _COLLECTIONS
+        if compares_contents and all(field.is_mapping for field in fields):
             yield from self.compare_mappings(change, base, head)
-        elif compares_contents and all(field.items for field in snapshots):
+        elif compares_contents and all(field.items for field in fields):
             yield from self._compare_items(change)
         elif base is None or head is None or not self._is_same(key, base, head):
             yield change
@@ -264,26 +264,26 @@ class _SystemDiffer:
             )
 
     def compare_mappings(
-        self, change: ChangedField, old: FieldValue | None, new: FieldValue | None
+        self, change: ChangedField, base: FieldValue | None, head: FieldValue | None
     ) -> Iterator[ChangedField]:
         """Yield the edits between two mappings, ignoring keys that only spell out a default or change notation."""
-        before = old.inner if old else {}
-        after = new.inner if new else {}
-        before = before | _dropped_empty_lists(old, new)
-        for key in after | before:
+        base_fields = base.inner if base else {}
+        head_fields = head.inner if head else {}
+        base_fields = base_fields | _dropped_empty_lists(base, head)
+        for key in head_fields | base_fields:
             is_component = len(change.route) == 2
             if key == TOPICS and is_component:  # a broker's topics are compared separately
                 continue
-            base_value = before.get(key)
-            head_value = after.get(key)
-            is_added_or_removed = (key in before) != (key in after)
+            base_value = base_fields.get(key)
+            head_value = head_fields.get(key)
+            is_added_or_removed = (key in base_fields) != (key in head_fields)
             if is_added_or_removed:
-                mapping_with_key = old if key in before else new
+                mapping_with_key = base if key in base_fields else head
                 if _is_set_to_default(mapping_with_key, key) or _only_changes_notation(change, key):
                     continue
                 if _has_other_settings(change):  # the revision without the key may have the value under `settings`
-                    base_value = base_value or (old and old.from_settings(key))
-                    head_value = head_value or (new and new.from_settings(key))
+                    base_value = base_value or (base and base.from_settings(key))
+                    head_value = head_value or (head and head.from_settings(key))
             yield from self._compare(change.inside(key, base_value, head_value))
 
     def _compare_items(self, change: ChangedField) -> Iterator[ChangedField]:
@@ -299,7 +299,7 @@ class _SystemDiffer:
                 yield inner
 
     def _is_same(self, key: str, base: FieldValue, head: FieldValue) -> bool:
-        """Return whether two single values are equal, allowing for references to renamed parts."""
+        """Return whether two single values are equal, allowing for references to renamed elements."""
         if base.is_mapping or head.is_mapping or base.is_list or head.is_list:
             return False
         if base.value == head.value:
@@ -308,8 +308,8 @@ class _SystemDiffer:
         is_reference = key in NAMESPACES
         if not is_reference:
             return False
-        with_new_names = self._pairing.translated(base.data, key, base.snapshot, self._pair.name)
-        renamed_base = FieldValue(base.snapshot, base.path, with_new_names, None, None)
+        with_head_names = self._pairing.translated(base.data, key, base.snapshot, self._pair.name)
+        renamed_base = FieldValue(base.snapshot, base.path, with_head_names, None, None)
         return renamed_base.value == head.value
 
 
@@ -359,7 +359,7 @@ def _only_changes_notation(settings: ChangedField, key: str) -> bool:
 
 
 def texts_in(snapshot: SystemSnapshot) -> set[str]:
-    """Return the text of each single value in a version."""
+    """Return the text of each single value in a snapshot."""
     texts: set[str] = set()
     pending: list[object] = [snapshot.data]
     for value in pending:

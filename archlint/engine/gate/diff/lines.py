@@ -26,7 +26,7 @@ HEADING = ""
 """The key under which `assignments_on` returns the name of the mapping or block that a line opens."""
 _MAX_FILE_BYTES = 16 * 1024 * 1024
 _MAX_HUNK_LINES = 40
-"""In a longer hunk, a key does not tell which old line a new line replaces."""
+"""In a longer hunk, a key does not tell which base line a head line replaces."""
 _MAX_LINE_LENGTH = 4000
 _MAX_HEADING_DISTANCE = 200
 _LINE_END = re.compile(r"\r\n|\r|\n")
@@ -49,7 +49,7 @@ _SWITCH = re.compile(r"[A-Za-z]{1,40}=(?:true|false)")
 
 @dataclass(frozen=True, slots=True)
 class ChangedValue:
-    """A key whose value differs. `line` is in the new file. A side that does not have the key has None."""
+    """A key whose value differs. `line` is in the head file. A revision that does not have the key has None."""
 
     line: int
     key: str
@@ -59,7 +59,7 @@ class ChangedValue:
 
 
 class ChangedFile:
-    """The old and the new lines of one file. Lines count from 1. A file is empty on a side that does not have it."""
+    """The base and head lines of one file. Lines count from 1. A file is empty in a revision that does not have it."""
 
     def __init__(self, name: str, revision: Difference) -> None:
         self.base = _read_lines(name, revision.tree)
@@ -67,12 +67,12 @@ class ChangedFile:
 
     @cached_property
     def replaced(self) -> dict[int, range]:
-        """Return for each new line that the change writes the range of old lines that it replaces."""
+        """Return for each head line that the change writes the range of base lines that it replaces."""
         return {line: base for base, head in self._hunks for line in head}
 
     @cached_property
     def deleted(self) -> dict[int, int]:
-        """Return for each old line that is deleted or replaced the nearest line in the new file."""
+        """Return for each base line that is deleted or replaced the nearest line in the head file."""
         nearest: dict[int, int] = {}
         for base, head in self._hunks:
             nearest |= dict.fromkeys(base, self._first_code_line(head))
@@ -85,7 +85,7 @@ class ChangedFile:
 
     @cached_property
     def values(self) -> dict[int, list[ChangedValue]]:
-        """Return the changed values, by their line in the new file."""
+        """Return the changed values, by their line in the head file."""
         by_line: dict[int, list[ChangedValue]] = {}
         for base, head in self._hunks:
             secret_keys = {
@@ -93,27 +93,27 @@ class ChangedFile:
             }
             for value in self._values_in_hunk(base, head):
                 was_secret = value.base is not None and value.key in secret_keys
-                is_secret = value.head is not None and value.line in self._new_secrets
+                is_secret = value.head is not None and value.line in self._head_secrets
                 by_line.setdefault(value.line, []).append(replace(value, is_secret=was_secret or is_secret))
         return by_line
 
     @cached_property
     def base_secrets(self) -> set[int]:
-        """Return the numbers of the old lines that are inside a secret."""
+        """Return the numbers of the base lines that are inside a secret."""
         return secret_lines(self.base)
 
     @cached_property
-    def _new_secrets(self) -> set[int]:
-        """Return the numbers of the new lines that are inside a secret."""
+    def _head_secrets(self) -> set[int]:
+        """Return the numbers of the head lines that are inside a secret."""
         return secret_lines(self.head)
 
     def is_changed(self, line: int) -> bool:
-        """Return whether the change writes this line of the new file, or deletes lines there."""
+        """Return whether the change writes this line of the head file, or deletes lines there."""
         return line in self.replaced or line in self.deleted.values()
 
     def has_new_content(self, line: int) -> bool:
         """Return whether a line is added or changes a number or boolean, which is more than a syntax fix."""
-        is_added = line in self.replaced and not self.replaced[line]  # it replaces an empty range of old lines
+        is_added = line in self.replaced and not self.replaced[line]  # it replaces an empty range of base lines
         if is_added:
             return True
         values = self.values.get(line, ())
@@ -123,15 +123,15 @@ class ChangedFile:
         )
 
     def hunk_at(self, base_line: int) -> range:
-        """Return the range of old lines that are deleted or replaced together with this old line."""
-        return self._hunk_by_old_line[base_line]
+        """Return the range of base lines that are deleted or replaced together with this base line."""
+        return self._hunk_by_base_line[base_line]
 
     @cached_property
-    def _hunk_by_old_line(self) -> dict[int, range]:
+    def _hunk_by_base_line(self) -> dict[int, range]:
         return {line: base for base, _ in self._hunks for line in base}
 
     def base_headings_above(self, base_line: int) -> list[str]:
-        """Return the names of the mappings and blocks around an old line, the innermost first."""
+        """Return the names of the mappings and blocks around a base line, the innermost first."""
         headings = []
         depth = _indentation(self.base[base_line - 1])
         for line in range(base_line - 1, max(0, base_line - _MAX_HEADING_DISTANCE), -1):
@@ -142,26 +142,28 @@ class ChangedFile:
         return headings
 
     def block_at(self, line: int) -> range:
-        """Return the range of a line in the new file and of the deeper indented lines that follow it."""
+        """Return the range of a line in the head file and of the deeper indented lines that follow it."""
         depth = _indentation(self.head[line - 1]) if line <= len(self.head) else 0
         inner = takewhile(lambda text: not text.strip() or _indentation(text) > depth, self.head[line:])
         return range(line, line + 1 + len(list(inner)))
 
-    def _values_in_hunk(self, old: range, new: range) -> Iterator[ChangedValue]:
+    def _values_in_hunk(self, base: range, head: range) -> Iterator[ChangedValue]:
         """Yield the values that differ in one hunk. Any other difference outside comments counts as one value."""
-        before = [(key, value) for number in old for key, value in assignments_on(self.base, number).items()]
-        after = [(number, key, value) for number in new for key, value in assignments_on(self.head, number).items()]
-        new_pairs = {(key, value) for _, key, value in after}
-        unchanged = new_pairs.intersection(before)
-        removed = [pair for pair in before if pair not in unchanged]
-        added = [(line, key, value) for line, key, value in after if (key, value) not in unchanged]
-        yield from self._paired_values(removed, added, old, new)
+        base_assignments = [(key, value) for number in base for key, value in assignments_on(self.base, number).items()]
+        head_assignments = [
+            (number, key, value) for number in head for key, value in assignments_on(self.head, number).items()
+        ]
+        head_pairs = {(key, value) for _, key, value in head_assignments}
+        unchanged = head_pairs.intersection(base_assignments)
+        removed = [pair for pair in base_assignments if pair not in unchanged]
+        added = [(line, key, value) for line, key, value in head_assignments if (key, value) not in unchanged]
+        yield from self._paired_values(removed, added, base, head)
 
-        base_code = _code_without_spaces(self.base, old)
-        head_code = _code_without_spaces(self.head, new)
-        if base_code != head_code and new_pairs == set(before):
+        base_code = _code_without_spaces(self.base, base)
+        head_code = _code_without_spaces(self.head, head)
+        if base_code != head_code and head_pairs == set(base_assignments):
             yield ChangedValue(
-                new.start if new else self.deleted[old.start], "the line", base_code or None, head_code or None
+                head.start if head else self.deleted[base.start], "the line", base_code or None, head_code or None
             )
 
     def _paired_values(
@@ -184,7 +186,7 @@ class ChangedFile:
 
     @cached_property
     def _hunks(self) -> list[tuple[range, range]]:
-        """Return the range of old lines and the range of new lines of each block that differs."""
+        """Return the range of base lines and the range of head lines of each block that differs."""
         # Equal ends are left out: the search for equal blocks is slow on long files.
         start = common_prefix_length(self.base, self.head)
         end = common_prefix_length(self.base[start:][::-1], self.head[start:][::-1])
@@ -240,8 +242,8 @@ def safe_to_show(key: str, value: str, public: Container[str] = ()) -> str:
     return value if (is_plain or is_place or value in public) and not names_a_secret(key) else ""
 
 
-def common_prefix_length(base: Sequence[str], head: Sequence[str]) -> int:
-    return sum(takewhile(bool, map(eq, base, head)))
+def common_prefix_length(first: Sequence[str], second: Sequence[str]) -> int:
+    return sum(takewhile(bool, map(eq, first, second)))
 
 
 def _read_lines(name: str, tree: Tree) -> list[str]:

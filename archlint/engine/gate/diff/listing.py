@@ -49,7 +49,7 @@ class EditList:
         listed: list[ListedEdit] = []
         for pair in self._edits.pairs:
             listed += self._system_edits(pair)
-            listed += self._paired_part_edits(pair)
+            listed += self._paired_element_edits(pair)
             listed += self._moved_work_edits(pair)
             listed += (edit for edit, _ in self.grouped(_with_inner_edits(self._edits.of(pair))))
         return listed + self._edits_of_from_field()
@@ -61,8 +61,8 @@ class EditList:
         listed = [edit for edit, _ in self.grouped(notable)]
         for pair in self._edits.edited_pairs:
             if self._pairing.has_renames:
-                part_edits = self._paired_part_edits(pair)
-                listed += [edit for edit in part_edits if edit.kind == "replaced" and edit.is_stated]
+                element_edits = self._paired_element_edits(pair)
+                listed += [edit for edit in element_edits if edit.kind == "replaced" and edit.is_stated]
             listed += self._moved_work_edits(pair)
         listed += [edit for edit in self._edits_of_from_field() if edit.effect]
         return listed
@@ -153,7 +153,7 @@ class EditList:
         if keeps_name:
             return
         kind = _kind(pair.base, pair.head, "renamed")
-        base, head = (pair.base_name, pair.name) if kind == "renamed" else (None, None)
+        base_name, head_name = (pair.base_name, pair.name) if kind == "renamed" else (None, None)
         name_place = pair.head.line_of(("system", "name")) if pair.head else None
         file, line = name_place or (snapshot.document.name, 1)
         yield ListedEdit(
@@ -163,14 +163,14 @@ class EditList:
             noun="system",
             owner=pair.name,
             field="",
-            before=base,
-            after=head,
+            before=base_name,
+            after=head_name,
             file=file,
             line=line,
         )
 
-    def _paired_part_edits(self, pair: SystemPair) -> Iterator[ListedEdit]:
-        """Yield an edit for each part that gets another name, manifest or section. A topic follows its broker."""
+    def _paired_element_edits(self, pair: SystemPair) -> Iterator[ListedEdit]:
+        """Yield an edit for each element that gets another name, manifest or section. A topic follows its broker."""
         pairing = self._pairing
         for head, base in pairing.former.items():
             snapshot, path = pairing.head_elements[head]
@@ -184,31 +184,31 @@ class EditList:
                 continue
             yield self._renaming_edit(pair, base, head, has_moved=has_moved)
 
-    def _renaming_edit(self, pair: SystemPair, old: ElementId, new: ElementId, *, has_moved: bool) -> ListedEdit:
-        """Return the edit that renames or replaces a part. The names include the system or section if that changes."""
-        snapshot, path = self._pairing.head_elements[new]
-        _, base_path = self._pairing.base_elements[old]
+    def _renaming_edit(self, pair: SystemPair, base: ElementId, head: ElementId, *, has_moved: bool) -> ListedEdit:
+        """Return the edit that renames or replaces an element. The names include a system or section that changes."""
+        snapshot, path = self._pairing.head_elements[head]
+        _, base_path = self._pairing.base_elements[base]
         base_section = base_path[0]
         head_section = path[0]
-        before = old.name
-        after = new.name
+        base_name = base.name
+        head_name = head.name
         if has_moved:
-            before = f"{old.system}/{before}"
-            after = f"{new.system}/{after}"
+            base_name = f"{base.system}/{base_name}"
+            head_name = f"{head.system}/{head_name}"
         elif base_section != head_section:
-            before = f"{base_section}.{before}"
-            after = f"{head_section}.{after}"
+            base_name = f"{base_section}.{base_name}"
+            head_name = f"{head_section}.{head_name}"
         file, line = snapshot.line_of(path) or (snapshot.document.name, 1)
-        kind: EditKind = "replaced" if self._pairing.is_replacement(old, new) else "renamed"
+        kind: EditKind = "replaced" if self._pairing.is_replacement(base, head) else "renamed"
         return ListedEdit(
             kind,
             system=pair.name,
             path=format_route(path, snapshot.merged),
             noun=owner_of(path).noun,
-            owner=new.name,
+            owner=head.name,
             field="",
-            before=before,
-            after=after,
+            before=base_name,
+            after=head_name,
             file=file,
             line=line,
             has_moved=has_moved and kind == "renamed",
@@ -220,16 +220,16 @@ class EditList:
         moved_work = self._edits.moved_work
         if not moved_work:
             return
-        for old, new, field in moved_work.replacements():
+        for base, head, field in moved_work.replacements():
             snapshot = field.snapshot
             if snapshot is not pair.head:
                 continue
             noun = "component"
-            if old in self._pairing.base_elements:
-                _, base_path = self._pairing.base_elements[old]
+            if base in self._pairing.base_elements:
+                _, base_path = self._pairing.base_elements[base]
                 noun = owner_of(base_path).noun
-            before = _name_in(pair.name, old)
-            after = _name_in(pair.name, new)
+            base_name = _name_in(pair.name, base)
+            head_name = _name_in(pair.name, head)
             file, line = snapshot.line_of(field.path) or (snapshot.document.name, 1)
             route = format_route(field.path, snapshot.merged)
             yield ListedEdit(
@@ -237,50 +237,50 @@ class EditList:
                 pair.name,
                 route,
                 noun,
-                owner=after,
+                owner=head_name,
                 field="",
-                before=before,
-                after=after,
+                before=base_name,
+                after=head_name,
                 file=file,
                 line=line,
             )
 
     def _unchanged_source(self, edit: ClassifiedEdit) -> str:
         """Return the file that the origin of a new safeguard names, if the change does not touch it; else ""."""
-        new = edit.change.head
-        if new is None or not new.snapshot.origins or edit.effect or not edit.change.has_other_value:
+        head = edit.change.head
+        if head is None or not head.snapshot.origins or edit.effect or not edit.change.has_other_value:
             return ""
-        origins = [new.origin] + [leaf.origin for _, leaf in new.leaves()]
+        origins = [head.origin] + [leaf.origin for _, leaf in head.leaves()]
         cited_files = [origin.source_file for origin in origins if origin and origin.source_file]
         if not cited_files or not safeguards_in(edit.change):
             return ""
         # The cited path may be relative to the manifest or to the repository root.
-        manifest = Path(new.snapshot.document.name)
+        manifest = Path(head.snapshot.document.name)
         paths = [os.path.realpath(folder / cited_files[0]) for folder in (manifest.parent, repository_root(manifest))]
         if any(path in self._revision.changed for path in paths):
             return ""
         return without_credentials(cited_files[0])
 
 
-def _name_in(system: str, part: ElementId) -> str:
-    return part.name if part.system == system else f"{part.system}/{part.name}"
+def _name_in(system: str, element: ElementId) -> str:
+    return element.name if element.system == system else f"{element.system}/{element.name}"
 
 
 def _edit_of_from_field(pair: SystemPair) -> ListedEdit | None:
     """Return the edit that removes `from`, or changes it to or from `none`, if there is one."""
     assert pair.head is not None
     manifest = pair.head.manifest
-    old = (pair.base.manifest.data if pair.base else None) or {}
-    new = manifest.data or {}
-    if old.get(FROM) == new.get(FROM):
+    base_data = (pair.base.manifest.data if pair.base else None) or {}
+    head_data = manifest.data or {}
+    if base_data.get(FROM) == head_data.get(FROM):
         return None
-    was_none = is_detached(old)
-    if reads_files(new) and not was_none:
+    was_none = is_detached(base_data)
+    if reads_files(head_data) and not was_none:
         return None
-    before = without_credentials(as_text(old[FROM])) if FROM in old else None
-    after = without_credentials(as_text(new[FROM])) if FROM in new else None
+    base_text = without_credentials(as_text(base_data[FROM])) if FROM in base_data else None
+    head_text = without_credentials(as_text(head_data[FROM])) if FROM in head_data else None
     line = manifest.spans.place_of((FROM,), "key").line
-    kind = _kind(before, after, "changed")
+    kind = _kind(base_text, head_text, "changed")
     edit = ListedEdit(
         kind,
         system=pair.name,
@@ -288,8 +288,8 @@ def _edit_of_from_field(pair: SystemPair) -> ListedEdit | None:
         noun="system",
         owner="the system",
         field=FROM,
-        before=before,
-        after=after,
+        before=base_text,
+        after=head_text,
         file=manifest.name,
         line=line,
         quoted_owners=("the system",),
@@ -301,7 +301,7 @@ def _edit_of_from_field(pair: SystemPair) -> ListedEdit | None:
 
 
 def _with_inner_edits(edits: Iterable[ClassifiedEdit]) -> Iterator[ClassifiedEdit]:
-    """Yield the edits. Follow each added or removed element with its links and its fields that ease a check."""
+    """Yield the edits. Follow each added or removed element with its links and its fields that relax a check."""
     for edit in edits:
         keys = edit.owner.keys
         # Deployment files give so many settings and billing fields that they would bury the other edits.
@@ -312,7 +312,7 @@ def _with_inner_edits(edits: Iterable[ClassifiedEdit]) -> Iterator[ClassifiedEdi
         if edit.change.either.is_whole and not keys:
             inner = (replace(edit, change=change, effect=None) for change in _links_of(edit.change))
             yield from _with_inner_edits(inner)
-            yield from _fields_that_ease_checks(edit)
+            yield from _fields_that_relax_checks(edit)
 
 
 def _links_of(whole: ChangedField) -> Iterator[ChangedField]:
@@ -336,14 +336,14 @@ def _members_of(key: str, field: FieldValue) -> Iterable[FieldValue]:
     return ()
 
 
-def _fields_that_ease_checks(added: ClassifiedEdit) -> Iterator[ClassifiedEdit]:
-    """Yield an edit for each field of a new thing that eases a check, such as `duplicates: harmless`."""
+def _fields_that_relax_checks(added: ClassifiedEdit) -> Iterator[ClassifiedEdit]:
+    """Yield an edit for each field of a new element that relaxes a check, such as `duplicates: harmless`."""
     if not added.change.head or not added.is_declared:
         return
     for key, field in added.change.head.inner.items():
         change = ChangedField((*added.change.route, key), None, field, None, FieldLocation(field.snapshot, field.path))
         effect = effect_of(change)
-        if effect is not None and effect.name != "load":  # a new call has no previous load to ease
+        if effect is not None and effect.name != "load":  # a new call has no previous load to relax
             yield replace(added, change=change, effect=effect)
 
 

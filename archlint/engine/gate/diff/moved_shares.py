@@ -19,18 +19,18 @@ if TYPE_CHECKING:
 
 def is_moved_share(change: ChangedField) -> bool:
     """Return whether the traffic that a lower `share` or `rate` removes all moves to sibling calls or publishes."""
-    old = _send_at(change.base_location)
-    new = _send_at(change.head_location)
-    if old is None or new is None or _kind_of(old) != _kind_of(new):
+    base = _send_at(change.base_location)
+    head = _send_at(change.head_location)
+    if base is None or head is None or _kind_of(base) != _kind_of(head):
         return False
-    before = _sends_like(old)
-    after = _sends_like(new)
-    base_traffic_to_target = _total(send for send in before if send.name == old.name)
-    head_traffic_to_target = _total(send for send in after if send.name == new.name)
+    base_sends = _sends_like(base)
+    head_sends = _sends_like(head)
+    base_traffic_to_target = _total(send for send in base_sends if send.name == base.name)
+    head_traffic_to_target = _total(send for send in head_sends if send.name == head.name)
     if not exceeds(base_traffic_to_target, head_traffic_to_target):
         return True
     # A new send to another target is part of a split only if the shares add up exactly.
-    return len(after) > len(before) and math.isclose(_total(before), _total(after))
+    return len(head_sends) > len(base_sends) and math.isclose(_total(base_sends), _total(head_sends))
 
 
 def _send_at(location: FieldLocation | None) -> Send | None:

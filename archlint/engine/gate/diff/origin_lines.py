@@ -18,9 +18,9 @@ if TYPE_CHECKING:
 
 
 def measurable_values(*edits: ClassifiedEdit) -> list[ChangedField]:
-    """Return the eased values that a new `measured` origin would justify."""
-    eased = (edit for edit in edits if edit.effect and edit.effect.name in MEASURABLE)
-    return [value for edit in eased for value in edit.change.leaves() if is_measurable(value)]
+    """Return the relaxed values that a new `measured` origin would justify."""
+    relaxed = (edit for edit in edits if edit.effect and edit.effect.name in MEASURABLE)
+    return [value for edit in relaxed for value in edit.change.leaves() if is_measurable(value)]
 
 
 def measured_origin_lines(values: Iterable[ChangedField], today: datetime.date) -> tuple[OriginsLine, ...]:

@@ -26,7 +26,7 @@ _NOUNS = {
 
 
 class FieldOwner(NamedTuple):
-    """The innermost part or link around a field. `kind` is the key that holds it, such as `services` or `calls`.
+    """The innermost element or link around a field. `kind` is the key that holds it, such as `services` or `calls`.
 
     `keys` lead from the owner to the field, without the indexes of lists. They are empty for the owner itself.
     """
@@ -50,7 +50,7 @@ class FieldOwner(NamedTuple):
 
 
 def owner_of(path: Path) -> FieldOwner:
-    """Split a field path into the innermost part or link that contains the field, and the keys below that.
+    """Split a field path into the innermost element or link that contains the field, and the keys below that.
 
     A path alternates between collections and their items. `services.web.calls[0].retries.attempts` gives the kind
     `calls`, the owner `services.web.calls[0]`, and the keys `retries` and `attempts`.

@@ -15,14 +15,18 @@ if TYPE_CHECKING:
 
 
 def additions_unlike_peers(pairing: ElementPairing) -> Iterator[Successor]:
-    """Yield a takeover for each added component or link that lacks fields which all existing ones of its kind set."""
+    """Yield a partial successor for each added component or link that lacks fields which all its peers set."""
     links = LinkDiff(pairing)
     peers = _base_elements_by_kind(pairing, links)
     common_keys = {
         kind: frozenset(fields[0].inner).intersection(*(peer.inner for peer in fields))
         for kind, fields in peers.items()
     }
-    added = [(part.route, pairing.head_field(part)) for part in pairing.head_elements if part not in pairing.former]
+    added = [
+        (element.route, pairing.head_field(element))
+        for element in pairing.head_elements
+        if element not in pairing.former
+    ]
     added += [(link.route, link.field) for link in links.gained]
     for route, field in added:
         system = field.snapshot.name
@@ -35,7 +39,7 @@ def additions_unlike_peers(pairing: ElementPairing) -> Iterator[Successor]:
 
 def _base_elements_by_kind(pairing: ElementPairing, links: LinkDiff) -> dict[tuple[str, Hashable], list[FieldValue]]:
     """Group the base's components and links by their system's name in the head, and by their kind."""
-    components = (pairing.base_field(part) for part in pairing.base_elements if part.namespace == COMPONENT)
+    components = (pairing.base_field(element) for element in pairing.base_elements if element.namespace == COMPONENT)
     groups: dict[tuple[str, Hashable], list[FieldValue]] = {}
     for field in (*components, *(link.field for link in links.base)):
         system = pairing.head_name(field.snapshot.name)

@@ -41,7 +41,7 @@ def secret_lines(lines: Sequence[str]) -> set[int]:
 
 
 def open_values(production: Production) -> set[str]:
-    """Return the values that a production deploys outside of secrets.
+    """Return the values that an environment deploys outside of secrets.
 
     These do not include a chart value that only reaches a Secret, a `sensitive` variable or a `NoEcho` parameter.
     """
