@@ -33,10 +33,10 @@ def hiding_manifests(change: RevisionPair) -> set[str]:
 def _lost_parts(change: RevisionPair) -> Iterator[tuple[str, str, str, LostPart]]:
     """Yield the manifest, system, path and subject for each part of production that is no longer read."""
     for name, draft in change.head.drafts.items():
-        parts = change.coverage(system_of(draft))
-        for entry in {entry.path: entry for entry in parts.lost}.values():
+        coverage = change.coverage(system_of(draft))
+        for entry in {entry.path: entry for entry in coverage.lost}.values():
             origin = _first_edit(change, _changed_file_in(entry.path, change.context.changed))
-            part = LostPart(origin, entry.path, entry.reason, entry.advice, entry.is_rejected, tuple(parts.vanished))
+            part = LostPart(origin, entry.path, entry.reason, entry.advice, entry.is_rejected, tuple(coverage.vanished))
             yield name, system_of(draft), entry.path, part
 
 
@@ -70,7 +70,7 @@ def _removed_facts(change: RevisionPair) -> list[tuple[str, str, str, LessStated
 def _hidden_findings(change: RevisionPair, with_base_demands: RevisionSnapshot) -> list[ReportedFinding]:
     """Return the warnings and errors that vanish, or become info, without the facts that the change removes."""
     # A rewritten manifest has lost its ignore comments, so take the suppressed findings from the base revision.
-    accepted = {finding.fingerprint for finding in change.base.report.findings if finding.suppressed}
+    suppressed = {finding.fingerprint for finding in change.base.report.findings if finding.suppressed}
     matching = change.match(with_base_demands, change.head)
     info_fingerprints = (
         finding.fingerprint for finding in change.head.report.findings if finding.severity < Severity.WARNING
@@ -79,7 +79,7 @@ def _hidden_findings(change: RevisionPair, with_base_demands: RevisionSnapshot) 
     hidden = distinct_findings(
         finding
         for finding in (*matching.unmatched_base, *downgraded)
-        if finding.harm and finding.severity >= Severity.WARNING and finding.fingerprint not in accepted
+        if finding.harm and finding.severity >= Severity.WARNING and finding.fingerprint not in suppressed
     )
     # An orphan is a component that no file deploys. Deleting it from the manifest hides no risk.
     deleted_orphans = with_base_demands.orphans - change.head.orphans

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 
 def systems_around(snapshot: SystemSnapshot | None, joined: LinkedManifests | None) -> Mapping[str, System]:
-    """Return the version's system and all systems linked to it by references, by name."""
+    """Return the snapshot's system and all systems linked to it by references, by name."""
     if snapshot is None:
         return {}
     if joined is not None and snapshot.name in joined.workspace.systems:
@@ -30,16 +30,16 @@ def systems_around(snapshot: SystemSnapshot | None, joined: LinkedManifests | No
     return {snapshot.name: snapshot.system} if snapshot.system else {}
 
 
-def name_in(part: Component | Flow, pair: SystemPair) -> str:
+def name_in(element: Component | Flow, pair: SystemPair) -> str:
     """Return the name of a component or flow, with that of its system if it is in another."""
-    return part.name if part.system.name == pair.name else f"{part.system.name}/{part.name}"
+    return element.name if element.system.name == pair.name else f"{element.system.name}/{element.name}"
 
 
 def component_now(base: Component, pair: SystemPair, systems: Mapping[str, System]) -> Component | None:
     """Return what a base component or topic is among the head systems, or None if it is removed."""
-    part = pair.pairing.head_element(ElementId(base.system.name, COMPONENT, base.name))
-    system = systems.get(part.system)
-    return system.components.get(part.name) if system else None
+    element = pair.pairing.head_element(ElementId(base.system.name, COMPONENT, base.name))
+    system = systems.get(element.system)
+    return system.components.get(element.name) if system else None
 
 
 def run_at_link(

@@ -90,7 +90,7 @@ class ManifestFindings:
         return messages
 
     def _findings_with_worst_values(self, deletions: Sequence[ClassifiedEdit]) -> Iterator[ReportedFinding]:
-        """Yield the new findings that appear if these safeguards are disabled, but not with their old values."""
+        """Yield the new findings that appear if these safeguards are disabled, but not with their base values."""
         change = self._change
         with_worst_values = change.head_with(self._edits.base_values(worst=deletions))
         if with_worst_values is None or change.copies.head_with_base_values is None:

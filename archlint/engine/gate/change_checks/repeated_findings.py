@@ -57,7 +57,7 @@ def _repeated_weakenings(
 ) -> set[str]:
     """Return the fingerprints of the weakenings and cuts whose edit another of the `new` findings reports.
 
-    Accepted findings count too: a team decides on each edit once.
+    Suppressed findings count too: a team decides on each edit once.
     """
     weakenings = [finding for finding in new if _may_repeat(finding)]
     if not weakenings:

@@ -68,9 +68,9 @@ def _known_names(change: RevisionPair) -> Iterator[str]:
     """Yield the names that either revision declares."""
     from archlint.manifest.text.public_names import declared_names
 
-    for side in (change.base, change.head):
-        for version in side.system_snapshots.values():
-            yield from declared_names(version.data)
+    for snapshot in (change.base, change.head):
+        for system_snapshot in snapshot.system_snapshots.values():
+            yield from declared_names(system_snapshot.data)
 
 
 class _UnparsedFile(SourceFile):

@@ -65,20 +65,20 @@ def _values_citing(
     touched: EditedCitation, places: Sequence[NewPlace], base: CitingManifest, manifests: CitingManifests
 ) -> Iterator[EditedCitedValue]:
     """Yield each field that cited the edited code and still exists, even if the change deletes its origin."""
-    for old in fields_citing(touched.value, base.snapshot):
-        new = field_in_head(old, manifests.change.edits.pairing)
-        if new is None:
+    for base_field in fields_citing(touched.value, base.snapshot):
+        head_field = field_in_head(base_field, manifests.change.edits.pairing)
+        if head_field is None:
             continue
-        now_cited = manifests.now_citing(new)
+        now_cited = manifests.now_citing(head_field)
         yield EditedCitedValue(
             touched,
-            new,
-            implied_by(touched, old, new),
-            is_updated=not has_same_value(old, new) or _restores_number(touched, new),
+            head_field,
+            implied_by(touched, base_field, head_field),
+            is_updated=not has_same_value(base_field, head_field) or _restores_number(touched, head_field),
             confirmation=_confirmation(
-                touched, base.values_covering(old), now_cited, manifests.head.get(new.snapshot.name)
+                touched, base.values_covering(base_field), now_cited, manifests.head.get(head_field.snapshot.name)
             ),
-            origin_line=confirming_line(touched.value, places, new, base, now_cited),
+            origin_line=confirming_line(touched.value, places, head_field, base, now_cited),
         )
 
 
@@ -109,9 +109,9 @@ def _restores_number(touched: EditedCitation, field: FieldValue) -> bool:
 
 
 def _confirms(added: CitedValue, head: CitingManifest, touched: EditedCitation, *, drops_base_citation: bool) -> bool:
-    """Return whether a new citation points at the edited code, or replaces the old citation with another place.
+    """Return whether a new citation points at the edited code, or replaces the base citation with another place.
 
-    `drops_base_citation` means that the field no longer has the old citation.
+    `drops_base_citation` means that the field no longer has the base citation.
     """
     located = head.locator.locate(added)
     if not isinstance(located, FollowedSpan) or not located.is_same or located.new is None:

@@ -56,12 +56,12 @@ class CitingManifests:
         self.code = code_change_of(change.context.revision)
         outside = change.base.outside_of(change.head)
         base_snapshots = (
-            snapshot for snapshot in _citing_versions(change.base) if snapshot.document.name not in outside
+            snapshot for snapshot in _citing_snapshots(change.base) if snapshot.document.name not in outside
         )
         self.base = [
             CitingManifest(snapshot, self.code.base_citations(snapshot.manifest)) for snapshot in base_snapshots
         ]
-        head_snapshots = _citing_versions(change.head)
+        head_snapshots = _citing_snapshots(change.head)
         self.head = {
             snapshot.name: CitingManifest(snapshot, self.code.head_citations(snapshot.manifest))
             for snapshot in head_snapshots
@@ -73,12 +73,12 @@ class CitingManifests:
         return [source.name for source in self.change.head.written if not source.is_other]
 
     @cached_property
-    def _old_places(self) -> set[tuple[str, str]]:
+    def _base_places(self) -> set[tuple[str, str]]:
         return {_field_and_place(value) for citing in self.base for value in citing.locator.values}
 
     def is_new(self, value: CitedValue) -> bool:
         """Return whether the change cites this place for this field. Adding a fingerprint doesn't count."""
-        return _field_and_place(value) not in self._old_places
+        return _field_and_place(value) not in self._base_places
 
     def new_citations(self) -> Iterator[tuple[CodeSpan, list[FieldValue]]]:
         """Yield the code of each citation that the change adds, with the fields that cite it."""
@@ -116,6 +116,6 @@ def _field_and_place(value: CitedValue) -> tuple[str, str]:
     return value.route.rpartition("]")[2], value.citation.place
 
 
-def _citing_versions(side: RevisionSnapshot) -> Iterator[SystemSnapshot]:
-    snapshots = map(side.system_snapshot_of, filter(may_cite_code, side.written))
-    return (version for version in snapshots if version.system is not None)
+def _citing_snapshots(revision_snapshot: RevisionSnapshot) -> Iterator[SystemSnapshot]:
+    snapshots = map(revision_snapshot.system_snapshot_of, filter(may_cite_code, revision_snapshot.written))
+    return (snapshot for snapshot in snapshots if snapshot.system is not None)

@@ -1,4 +1,4 @@
-"""Reports the origins that a change adds or deletes, and those whose changed code can't be followed."""
+"""Reports the origins that a change adds or deletes, and those whose changed code can't be checked."""
 
 from __future__ import annotations
 
@@ -109,14 +109,18 @@ def dropped_origins(
     for value in values:
         if value in reported:
             continue
-        for old in fields_citing(value, base.snapshot):
-            new = field_in_head(old, pairing)
-            if new is None or not has_same_value(old, new) or new.snapshot.is_drafted(new.path):
+        for base_field in fields_citing(value, base.snapshot):
+            head_field = field_in_head(base_field, pairing)
+            if (
+                head_field is None
+                or not has_same_value(base_field, head_field)
+                or head_field.snapshot.is_drafted(head_field.path)
+            ):
                 continue
-            has_origin = new.origin is not None or any(leaf.origin for _, leaf in new.leaves())
-            if not has_origin and not manifests.now_citing(new):
+            has_origin = head_field.origin is not None or any(leaf.origin for _, leaf in head_field.leaves())
+            if not has_origin and not manifests.now_citing(head_field):
                 file = manifests.shown_citation(value, base.locator.file_of(value))
-                yield CodeNote("dropped", file, value.citation.first, (citing_value(new),))
+                yield CodeNote("dropped", file, value.citation.first, (citing_value(head_field),))
 
 
 def report_unchecked_citations(
@@ -126,31 +130,33 @@ def report_unchecked_citations(
     lines_by_file: dict[tuple[str, LostReason], list[OriginsLine]] = {}
     for lost in citations:
         file = manifests.shown(lost.file.path)
-        for old in fields_citing(lost.value, base.snapshot):
-            new = field_in_head(old, manifests.change.edits.pairing)
-            if new is None:
+        for base_field in fields_citing(lost.value, base.snapshot):
+            head_field = field_in_head(base_field, manifests.change.edits.pairing)
+            if head_field is None:
                 continue
-            if citation := _usable_new_citation(old, new, base, manifests):
-                yield CodeNote("confirmed", file, citation.first, (citing_value(new),))
+            if citation := _usable_new_citation(base_field, head_field, base, manifests):
+                yield CodeNote("confirmed", file, citation.first, (citing_value(head_field),))
             elif lost.why is LostReason.UNREADABLE:
-                yield CodeNote("unreadable", file, 1, (citing_value(new),), lost.file.problem or "")
+                yield CodeNote("unreadable", file, 1, (citing_value(head_field),), lost.file.problem or "")
             else:
                 # Suggest an `origins` line for whatever code is now at the cited line numbers.
                 by_line_only = replace(lost.value.citation, fingerprint="")
                 span = cited_span(manifests.code.after(lost.file.path), by_line_only)
-                line = confirming_line(lost.value, [NewPlace(lost.value, span)], new, base, manifests.now_citing(new))
+                line = confirming_line(
+                    lost.value, [NewPlace(lost.value, span)], head_field, base, manifests.now_citing(head_field)
+                )
                 lines_by_file.setdefault((file, lost.why), []).append(line)
     for (file, why), lines in lines_by_file.items():
         yield FileVerdict(file, "not-judged", _REASONS[why], _how_to_follow(why, lines))
 
 
 def _usable_new_citation(
-    old: FieldValue, new: FieldValue, base: CitingManifest, manifests: CitingManifests
+    base_field: FieldValue, head_field: FieldValue, base: CitingManifest, manifests: CitingManifests
 ) -> CodeCitation | None:
     """Return a citation that the change gives the field, and that points at code."""
-    base_citations = {value.citation.unnamed for value in base.values_covering(old)}
-    for value in manifests.now_citing(new):
-        locator = manifests.head[new.snapshot.name].locator
+    base_citations = {value.citation.unnamed for value in base.values_covering(base_field)}
+    for value in manifests.now_citing(head_field):
+        locator = manifests.head[head_field.snapshot.name].locator
         if value.citation.unnamed not in base_citations and locator.is_exact(value):
             return value.citation
     return None

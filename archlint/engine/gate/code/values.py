@@ -29,39 +29,42 @@ def fields_citing(value: CitedValue, snapshot: SystemSnapshot) -> list[FieldValu
 def field_in_head(base: FieldValue, pairing: ElementPairing) -> FieldValue | None:
     """Return what a base field is in the head revision, across renames and moves. None means that it is gone."""
     system = base.snapshot.name
-    part = element_at(system, route_steps(format_route(base.path, base.snapshot.merged)))
-    if part is None or part not in pairing.base_elements:  # in a section such as `system`, or in an unchanged manifest
+    element = element_at(system, route_steps(format_route(base.path, base.snapshot.merged)))
+    if element is None or element not in pairing.base_elements:
+        # The field is in a section such as `system`, or in an unchanged manifest.
         snapshot = pairing.head.system_snapshots.get(pairing.head_name(system))
         if snapshot is None or snapshot.system is None or value_at(snapshot.merged, base.path) is ABSENT:
             return None
         return field_at(snapshot, base.path)
-    new_part = pairing.head_element(part)
-    if new_part not in pairing.head_elements:
+    head_element = pairing.head_element(element)
+    if head_element not in pairing.head_elements:
         return None
-    new_version, _ = pairing.head_elements[new_part]
-    if new_version.system is None:
+    head_snapshot, _ = pairing.head_elements[head_element]
+    if head_snapshot.system is None:
         return None
-    return _counterpart(base, pairing.base_field(part), pairing.head_field(new_part), new_part.system, pairing)
+    return _counterpart(
+        base, pairing.base_field(element), pairing.head_field(head_element), head_element.system, pairing
+    )
 
 
 def _counterpart(
-    old: FieldValue, base_owner: FieldValue, head_owner: FieldValue, system: str, pairing: ElementPairing
+    base_field: FieldValue, base_owner: FieldValue, head_owner: FieldValue, system: str, pairing: ElementPairing
 ) -> FieldValue | None:
-    """Return the field inside `head_owner` that corresponds to `old` inside `base_owner`, or None."""
-    before = base_owner
-    after: FieldValue | None = head_owner
+    """Return the field inside `head_owner` that corresponds to `base_field` inside `base_owner`, or None."""
+    base = base_owner
+    head: FieldValue | None = head_owner
     # Walk down both revisions in parallel, because list items may have been reordered.
-    for step in old.path[len(before.path) :]:
-        if after is None:
+    for step in base_field.path[len(base.path) :]:
+        if head is None:
             break
-        inner = field_at(old.snapshot, (*before.path, step))
+        inner = field_at(base_field.snapshot, (*base.path, step))
         if isinstance(step, int):
-            items = pairing.paired_items(before, after, system)
-            after = next((item.head for item in items if item.base and item.base.path == inner.path), None)
+            items = pairing.paired_items(base, head, system)
+            head = next((item.head for item in items if item.base and item.base.path == inner.path), None)
         else:
-            after = after.inner.get(step)
-        before = inner
-    return after
+            head = head.inner.get(step)
+        base = inner
+    return head
 
 
 def has_same_value(base: FieldValue, head: FieldValue) -> bool:

@@ -50,7 +50,9 @@ def configuration_change(
         return ConfigurationChange(report)
     removed_plugins = dropped_plugins(context.revision, request.configurations) if request.configurations else []
     relaxed_checks = list(find_relaxations(manifests, request, context.settings_of))
-    relaxed_checks += (relaxation for plugin in removed_plugins for relaxation in _easings_of_plugin(plugin, report))
+    relaxed_checks += (
+        relaxation for plugin in removed_plugins for relaxation in _relaxations_of_plugin(plugin, report)
+    )
     warnings = _warnings_on_mandatory_checks(relaxed_checks, changed, compared.change)
     # A waiver that suppresses one of these warnings is no longer unused.
     waived = {name for warning in warnings if warning.suppressed for name in (warning.code, warning.name)}
@@ -102,8 +104,8 @@ def _sentences(relaxations: Sequence[RelaxedCheck]) -> Iterator[str]:
         yield "This change " + action.replace("{}", listed(list(names), most=len(names)))
 
 
-def _easings_of_plugin(plugin: str, report: Report) -> Iterator[RelaxedCheck]:
-    """Yield the easing for a plugin that is no longer required, and one for each of its checks."""
+def _relaxations_of_plugin(plugin: str, report: Report) -> Iterator[RelaxedCheck]:
+    """Yield the relaxation for a plugin that is no longer required, and one for each of its checks."""
     yield RelaxedCheck(f"no longer requires the plugin '{plugin}'")
     for rule in report.rules:
         if rule.distribution == plugin and isinstance(check := rule.definition, Check):

@@ -28,7 +28,8 @@ class RelaxedCheck:
     """One way in which later changes are checked less. `action` continues "This change", with {} for the checks.
 
     `check` is None if the action says all. `selector` names the check, or one of its rules. Without `is_listed`,
-    another easing says the same for all checks. `is_adopted` means that a plugin which the change extends decides so.
+    another relaxation says the same for all checks. `is_adopted` means that a plugin which the change extends
+    decides so.
     """
 
     action: str
@@ -56,19 +57,19 @@ def find_relaxations(manifests: Sequence[str], request: Request, settings_of: Se
     head_settings = SettingsFinder(registry, settings_of.command_line.known_to(registry), head_configurations)
     for name in manifests:
         base = settings_of(name)
-        relaxations = list(_easings_of_settings(base, head_settings(name)))
+        relaxations = list(_relaxations_of_settings(base, head_settings(name)))
         if head_configurations is None or request.configurations is None:
             yield from relaxations
             continue
         base_run = request.configurations.of_run()
-        relaxations += _easings_of_run(base_run, head_configurations.of_run(), name, base)
+        relaxations += _relaxations_of_run(base_run, head_configurations.of_run(), name, base)
 
         # If the change starts to extend a plugin's shared configuration, find what that alone would relax.
         adopted: list[RelaxedCheck] = []
         policy = _adopted_policy(request.configurations.of_manifest(name), head_configurations.of_manifest(name))
         if policy is not None:
-            adopted += _easings_of_settings(base, head_settings.under(policy, name))
-            adopted += _easings_of_run(base_run, policy, name, base)
+            adopted += _relaxations_of_settings(base, head_settings.under(policy, name))
+            adopted += _relaxations_of_run(base_run, policy, name, base)
         for relaxation in relaxations:
             is_adopted = relaxation in adopted
             if is_adopted and relaxation.action == _OTHER_OPTIONS:
@@ -82,43 +83,47 @@ def _adopted_policy(base: Configuration, head: Configuration) -> Configuration |
     return Configuration(shipped) if shipped and not any(file.plugin for file in base.files) else None
 
 
-def _easings_of_settings(base: Settings, head: Settings) -> Iterator[RelaxedCheck]:
+def _relaxations_of_settings(base: Settings, head: Settings) -> Iterator[RelaxedCheck]:
     checks = {check.code: check for check in head.checks}
     for check in base.checks:
         if check.code not in checks:
             yield RelaxedCheck("disables {}", check, check.code)
         else:
-            yield from _easings_of_check(check, checks[check.code], base, head)
+            yield from _relaxations_of_check(check, checks[check.code], base, head)
     if PROFILES.index(head.profile) < PROFILES.index(base.profile):
         yield RelaxedCheck(f"lowers `profile` from {base.profile} to {head.profile}")
 
 
-def _easings_of_check(old: Check, new: Check, before: Settings, after: Settings) -> Iterator[RelaxedCheck]:
+def _relaxations_of_check(
+    base_check: Check, head_check: Check, base: Settings, head: Settings
+) -> Iterator[RelaxedCheck]:
     """Yield each way in which one check becomes less strict. In a text, `{}` stands for the check's name."""
-    code = old.code
-    lowered_for_check = _lowered_severity(old, new, rule="", before=before, after=after)
+    code = base_check.code
+    lowered_for_check = _lowered_severity(base_check, head_check, rule="", base=base, head=head)
     if lowered_for_check is not None:
-        yield RelaxedCheck(f"downgrades {{}} to {lowered_for_check.label}", old, code)
-    for rule in old.rules:
-        if not before.selects(code, rule):
+        yield RelaxedCheck(f"downgrades {{}} to {lowered_for_check.label}", base_check, code)
+    for rule in base_check.rules:
+        if not base.selects(code, rule):
             continue
-        if not after.selects(code, rule):
-            yield RelaxedCheck("disables {}", old, f"{code}/{rule}")
+        if not head.selects(code, rule):
+            yield RelaxedCheck("disables {}", base_check, f"{code}/{rule}")
             continue
-        lowered_for_rule = _lowered_severity(old, new, rule, before, after)
+        lowered_for_rule = _lowered_severity(base_check, head_check, rule, base, head)
         if lowered_for_rule is not None and lowered_for_rule != lowered_for_check:
-            yield RelaxedCheck(f"downgrades {{}} to {lowered_for_rule.label}", old, f"{code}/{rule}")
+            yield RelaxedCheck(f"downgrades {{}} to {lowered_for_rule.label}", base_check, f"{code}/{rule}")
     # It is unknown whether a different option or condition is less strict, so every change is reported.
-    if (code in before.options or code in after.options) and _options(old, before) != _options(new, after):
-        yield RelaxedCheck(_OTHER_OPTIONS, old, code)
-    elif old.definition != new.definition:
-        yield RelaxedCheck("modifies the rule {}", old, code)
+    if (code in base.options or code in head.options) and _options(base_check, base) != _options(head_check, head):
+        yield RelaxedCheck(_OTHER_OPTIONS, base_check, code)
+    elif base_check.definition != head_check.definition:
+        yield RelaxedCheck("modifies the rule {}", base_check, code)
 
 
-def _lowered_severity(old: Check, new: Check, rule: str, before: Settings, after: Settings) -> Severity | None:
+def _lowered_severity(
+    base_check: Check, head_check: Check, rule: str, base: Settings, head: Settings
+) -> Severity | None:
     """Return the new highest severity of a check or one of its rules, if it is lower."""
-    severity = after.severities.get((new.code, rule), new.severity)
-    return severity if severity < before.severities.get((old.code, rule), old.severity) else None
+    severity = head.severities.get((head_check.code, rule), head_check.severity)
+    return severity if severity < base.severities.get((base_check.code, rule), base_check.severity) else None
 
 
 def _options(check: Check, settings: Settings) -> str:
@@ -126,7 +131,7 @@ def _options(check: Check, settings: Settings) -> str:
     return repr(settings.options.get(check.code) or load_check(check).options())
 
 
-def _easings_of_run(
+def _relaxations_of_run(
     base: Configuration, head: Configuration, manifest: str, settings: Settings
 ) -> Iterator[RelaxedCheck]:
     """Yield the ways in which run-wide keys, such as `fail-on` and `exclude`, become less strict."""

@@ -26,9 +26,9 @@ def dropped_plugins(revision: Revision, base: Configurations) -> list[str]:
     """Return the names of the plugins that only the base revision requires or extends."""
     head_files = revision.head.with_untracked
     edited = edited_configurations(revision)
-    before = _plugins_of([*base.of_run().files, *_read_alone(edited, revision)])
-    after = _plugins_of([*base.at(head_files).of_run().files, *_read_alone(edited, head_files)])
-    return sorted(set(before) - set(after))
+    base_plugins = _plugins_of([*base.of_run().files, *_read_alone(edited, revision)])
+    head_plugins = _plugins_of([*base.at(head_files).of_run().files, *_read_alone(edited, head_files)])
+    return sorted(set(base_plugins) - set(head_plugins))
 
 
 def _read_alone(paths: Sequence[str], files: Files) -> Iterator[ConfigurationFile]:

@@ -1,4 +1,4 @@
-"""Finds the risks that a change only documents, by checking the base commit with the blanks that it fills in."""
+"""Finds the risks that a change only documents, by checking the base commit with its newly declared values."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ class DocumentedRisks:
 
         They only document the system, even if this run blocks their findings.
         """
-        return [blank for blank, co_edited_file in self._co_edited_files.get(pair, {}).items() if not co_edited_file]
+        return [value for value, co_edited_file in self._co_edited_files.get(pair, {}).items() if not co_edited_file]
 
     def explained(self, finding: ReportedFinding) -> ReportedFinding:
         """Return a blocking finding with a remark on why the newly set values behind it aren't documentation."""
@@ -55,7 +55,7 @@ class DocumentedRisks:
     def _with_accompanying_files(self, finding: ReportedFinding) -> ReportedFinding:
         """Add a remark if the finding would count as documented, but for related edits of code or settings."""
         pairs = filter(self._may_document, self._changes)
-        files = {blank: file for pair in pairs for blank, file in self._co_edited_files[pair].items() if file}
+        files = {value: file for pair in pairs for value, file in self._co_edited_files[pair].items() if file}
         if not files or not self._existed_with((*self._documenting_values, *files), finding):
             return finding
         names = listed(sorted(set(files.values())))
@@ -82,7 +82,7 @@ class DocumentedRisks:
     def _documenting_values(self) -> tuple[ChangedField, ...]:
         """Return the newly set values and newly declared links that may pass as documentation, for all systems."""
         pairs = filter(self._may_document, self._changes)
-        return tuple(blank for pair in pairs for blank in (*self.newly_declared_in(pair), *newly_declared_links(pair)))
+        return tuple(value for pair in pairs for value in (*self.newly_declared_in(pair), *newly_declared_links(pair)))
 
     @cached_property
     def _co_edited_files(self) -> dict[SystemPair, dict[ChangedField, str]]:
@@ -91,13 +91,13 @@ class DocumentedRisks:
 
     def _find_co_edited_files(self, pair: SystemPair) -> dict[ChangedField, str]:
         """Map each newly set value to the file in which its code or setting changes too, or to ""."""
-        blanks = list(newly_declared_values(self._changes[pair], pair.pairing))
-        if not blanks or len(self._revision.changed) < 2:  # the manifest is one of them
-            return dict.fromkeys(blanks, "")
+        values = list(newly_declared_values(self._changes[pair], pair.pairing))
+        if not values or len(self._revision.changed) < 2:  # the manifest is one of them
+            return dict.fromkeys(values, "")
         from archlint.engine.gate.diff.accompanying import AccompanyingEdits
 
         edits = AccompanyingEdits(pair, self._revision)
-        return {blank: edits.file_changed_with(blank.either) for blank in blanks}
+        return {value: edits.file_changed_with(value.either) for value in values}
 
     def _may_document(self, pair: SystemPair) -> bool:
         """Return whether newly set fields may pass as documentation of what production already had.

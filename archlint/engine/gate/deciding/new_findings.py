@@ -65,8 +65,8 @@ class NewFindings:
 
     def among(self, report: Report) -> list[ReportedFinding]:
         """Return the report's unsuppressed findings that are new, without manifest errors."""
-        risks = (finding for finding in report.unsuppressed if finding.code not in MANIFEST_ERRORS)
-        return [finding for finding in risks if not self.why_not_new(finding)]
+        findings = (finding for finding in report.unsuppressed if finding.code not in MANIFEST_ERRORS)
+        return [finding for finding in findings if not self.why_not_new(finding)]
 
     def suppress(self, finding: ReportedFinding) -> Suppressed | None:
         """Return a suppression with the reason why the finding is not new, or None if it is new."""
@@ -77,9 +77,9 @@ class NewFindings:
 
     def remembered(self, finding: ReportedFinding) -> Iterator[EvidenceRow]:
         """Yield evidence rows with the finding's exposure and severity at the base revision, if they have risen."""
-        if base := self.change.matching.base_finding_of.get(finding.fingerprint):
+        if base_finding := self.change.matching.base_finding_of.get(finding.fingerprint):
             name = self.change.context.revision.revision
-            yield from AcceptedLevel.of(base).rows(finding, f"exposure at {name}", f"severity at {name}")
+            yield from AcceptedLevel.of(base_finding).rows(finding, f"exposure at {name}", f"severity at {name}")
 
     def has_new_harm(self, finding: ReportedFinding) -> bool:
         """Return whether an existing finding harms a flow, write or successor that it spared before."""
@@ -102,8 +102,8 @@ class NewFindings:
                 continue
             if finding.suppressed or (finding.severity >= WARNING and self.is_new(finding)):
                 known.add(in_trial.fingerprint)
-        risks = [finding for finding in self._new_in(trial) if finding.harm and finding.severity >= WARNING]
-        only_in_trial = [finding for finding in risks if finding.fingerprint not in known]
+        findings = [finding for finding in self._new_in(trial) if finding.harm and finding.severity >= WARNING]
+        only_in_trial = [finding for finding in findings if finding.fingerprint not in known]
         return sorted(distinct_findings(only_in_trial), key=by_urgency)
 
     def _new_in(self, trial: RevisionSnapshot) -> Iterator[ReportedFinding]:

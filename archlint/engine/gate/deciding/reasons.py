@@ -4,10 +4,10 @@ A report has the sentence of the reason, in JSON as `suppressed.reason`. Its row
 
 To add a reason, write such a function and give it a row. Add the same row, in the same place, to the table in
 docs/reference/gate-rules.md. tests/engine/gate/deciding/test_reasons.py compares the two, and takes your case.
-`change.matching.pair(finding.system)` has both versions of the system. Read a fact that excuses a finding from the base
-version, or a change can excuse itself.
+`change.matching.pair(finding.system)` has both snapshots of the system. Read a fact that excuses a finding from the
+base snapshot, or a change can excuse itself.
 
-Two rules need more than one comparison, and so have no row: a new production inherits the findings of the first
+Two rules need more than one comparison, and so have no row: a new environment inherits the findings of the primary one
 (environments/merging.py), and a change that harms another team is new despite any reason (teams/attribution.py).
 """
 
@@ -93,17 +93,17 @@ def _follows_from_new_facts(finding: ReportedFinding, change: RevisionPair) -> b
     """Return whether the base files would have had the finding with the facts that the change adds."""
     is_first_live_manifest = change.matching_as_written.pair(finding.system).base_draft is None
     # A finding without harm is a mistake in the manifest itself. It is new, unless the whole manifest is.
-    can_be_old = bool(finding.harm) or is_first_live_manifest
-    with_new_facts = change.matching
-    is_old = with_new_facts.existed_before(finding) and can_be_old
-    if not is_old and not _follows_from_blanks(finding, change):
+    can_have_existed = bool(finding.harm) or is_first_live_manifest
+    with_documented_base = change.matching
+    existed = with_documented_base.existed_before(finding) and can_have_existed
+    if not existed and not _follows_from_declared_values(finding, change):
         return False
     return not _is_harm_of_new_system(finding, change)
 
 
-def _follows_from_blanks(finding: ReportedFinding, change: RevisionPair) -> bool:
+def _follows_from_declared_values(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the finding only appears because the change declares fields that were unset."""
-    # A new safeguard fills in a blank too, but what remains after it is a partial fix.
+    # A new safeguard is a newly declared value too, but what remains after it is a partial fix.
     # It is left to `_is_left_by_repair`, so that the report shows the fix.
     return finding in (documented_risks_of(change) or ()) and not _is_left_by_repair(finding, change)
 
@@ -155,14 +155,16 @@ def _is_left_by_repair(finding: ReportedFinding, change: RevisionPair) -> bool:
     was_in_base = finding.fingerprint in change.matching.base_finding_of
     fixed = change.analysis(FixedFindings)
     # 1. An exceeded limit is now only close to being reached.
-    if same_limit := [before for before in base_findings if is_same_limit(finding, before)]:
-        return not was_in_base and all(has_more_room(finding, old) for old in same_limit)
+    if same_limit := [base for base in base_findings if is_same_limit(finding, base)]:
+        return not was_in_base and all(has_more_room(finding, other) for other in same_limit)
     # 2. An overloaded component gets more capacity, and now lacks only a margin.
-    overloads = (before for before in base_findings if is_margin_of(finding, before) and not was_in_base)
-    if any(fixed.is_cleared(before) or change.matching.has_eased(before) for before in overloads):
+    overloads = (base for base in base_findings if is_margin_of(finding, base) and not was_in_base)
+    if any(fixed.is_cleared(base) or change.matching.has_eased(base) for base in overloads):
         return True
     # 3. Adding a second instance turns an info finding into a warning.
-    if was_in_base and any(is_milder_for_one_instance(finding, old) and fixed.is_cleared(old) for old in base_findings):
+    if was_in_base and any(
+        is_milder_for_one_instance(finding, other) and fixed.is_cleared(other) for other in base_findings
+    ):
         return True
     # 4. A fixed finding was hiding it. That never applies to a mistake in the manifest itself.
     if finding.mistake or not finding.harm:
@@ -170,7 +172,7 @@ def _is_left_by_repair(finding: ReportedFinding, change: RevisionPair) -> bool:
     # An exposure that the base already reported wasn't hidden.
     if was_in_base and finding.exposure is not None:
         return False
-    return any(_was_masked_by(before, finding, change) for before in base_findings if fixed.is_cleared(before))
+    return any(_was_masked_by(base, finding, change) for base in base_findings if fixed.is_cleared(base))
 
 
 def _was_masked_by(fixed: ReportedFinding, finding: ReportedFinding, change: RevisionPair) -> bool:
@@ -220,26 +222,26 @@ def _was_undecided(finding: ReportedFinding, change: RevisionPair) -> bool:
 
 def _follows_from_lost_part(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the finding appears only because a part of production is no longer read."""
-    parts = change.coverage(finding.system)
+    coverage = change.coverage(finding.system)
     is_about_the_change = finding.code in change.codes_of_changes
     if is_about_the_change:
         # An object only seems removed if its file has moved to a folder that isn't read.
-        return finding.is_removed and parts.has_moved_aside(finding.file)
-    return bool(parts.lost) and all(map(parts.follows_from_lost, change.causes(finding.system).suspects(finding)))
+        return finding.is_removed and coverage.has_moved_aside(finding.file)
+    return bool(coverage.lost) and all(map(coverage.follows_from_lost, change.causes(finding.system).suspects(finding)))
 
 
 def _was_unread(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the finding comes only from values in a part that the base revision could not read."""
-    parts = change.coverage(finding.system)
-    if not parts.regained:
+    coverage = change.coverage(finding.system)
+    if not coverage.regained:
         return False
     from archlint.engine.gate.deciding.copied_parts import is_copied_in
 
     edits = change.causes(finding.system).suspects(finding)
-    if is_copied_in(finding, change.matching.pair(finding.system), parts.regained, change.context.file):
+    if is_copied_in(finding, change.matching.pair(finding.system), coverage.regained, change.context.file):
         # The local copy of a remote chart or module isn't an edit, so drop the new values of added files.
         edits = [edit for edit in edits if edit.before or change.context.file(edit.file).base]
-    return all(map(parts.follows_from_regained, edits))
+    return all(map(coverage.follows_from_regained, edits))
 
 
 def _was_unknown(finding: ReportedFinding, change: RevisionPair) -> bool:
@@ -267,7 +269,7 @@ def _follows_from_first_alarms(finding: ReportedFinding, change: RevisionPair) -
 
 
 def _alarms_of(production: Production) -> set[Address]:
-    """Return the addresses of the production's alarms, except those that only drive an autoscaler."""
+    """Return the addresses of production's alarms, except those that only drive an autoscaler."""
     alarms = (alarm for monitoring in production.monitoring for alarm in monitoring.alarms)
     return {alarm.resource.address for alarm in alarms if not alarm.scales}
 
@@ -300,10 +302,10 @@ def _newly_unused(change: RevisionPair) -> set[tuple[str, str]]:
 def _only_has_new_caller(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether a missing practice got more severe only because its unchanged component has new users."""
     # A missing practice is info until a flow needs its component, and a draft finds flows automatically.
-    base = change.matching.base_finding_of.get(finding.fingerprint)
+    base_finding = change.matching.base_finding_of.get(finding.fingerprint)
     if not is_practice(finding):
         return False
-    if base is not None and has_less_exposure(base, finding):
+    if base_finding is not None and has_less_exposure(base_finding, finding):
         return False
     pair = change.matching.pair(finding.system)
     edits = change.causes(finding.system)
@@ -314,7 +316,7 @@ def _only_has_new_caller(finding: ReportedFinding, change: RevisionPair) -> bool
     # The new users come from a component that the deployment files add.
     adds_component = any(route[0] == COMPONENT and pair.is_added(route[1]) for route in edits.fields if route[1:])
     has_deployment_files = pair.revisions is not None
-    only_severity_rose = base is not None and finding.exposure is None
+    only_severity_rose = base_finding is not None and finding.exposure is None
     if adds_component and has_deployment_files and only_severity_rose:
         return True
     from archlint.engine.gate.deciding.moved_entries import behind_moved_entries
@@ -322,7 +324,7 @@ def _only_has_new_caller(finding: ReportedFinding, change: RevisionPair) -> bool
     # Or they come from a moved entry point. Some checks are silent until users are affected, so a base finding is only
     # required for a deployed object, which may have edits that no field shows.
     is_on_deployed_object = finding.address is not None
-    if is_on_deployed_object and base is None:
+    if is_on_deployed_object and base_finding is None:
         return False
     return finding.component in behind_moved_entries(pair)
 
@@ -365,23 +367,25 @@ def _adds_instances(field: ChangedField, workload: Route) -> bool:
 
 def _declares_use(field: ChangedField) -> bool:
     """Return whether a manifest adds a flow or a link."""
-    new = field.head
-    if field.base is not None or new is None or not new.is_whole or new.snapshot.is_drafted(new.path):
+    head = field.head
+    if field.base is not None or head is None or not head.is_whole or head.snapshot.is_drafted(head.path):
         return False
-    return new.path[-2] in ("flows", *EDGE_KEYS)
+    return head.path[-2] in ("flows", *EDGE_KEYS)
 
 
 def _is_like_siblings(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether an added component only skips a practice that at least two existing ones of its kind skip too."""
     pair = change.matching.pair(finding.system)
-    if Trait.WHOLE_HOST in finding.traits and (base := change.matching.base_finding_of.get(finding.fingerprint)):
+    if Trait.WHOLE_HOST in finding.traits and (
+        base_finding := change.matching.base_finding_of.get(finding.fingerprint)
+    ):
         # Siblings on a host share one finding. Only existing components have edits of single fields.
         field = route_steps(finding.path)[2:]
         edits_existing = any(route[2:] == field for route in change.causes(finding.system).fields)
         if not is_practice(finding) or edits_existing:
             return False
         # The exposure of such a finding counts the components that it covers.
-        base_count = base.exposure or 1
+        base_count = base_finding.exposure or 1
         head_count = finding.exposure or 1
         return _MIN_SIBLINGS <= base_count < head_count
     if not is_practice(finding) or not pair.is_added(finding.component):
@@ -411,14 +415,14 @@ REASONS = (
     NotNewReason(
         "it remains from a more severe finding that was partly fixed", _is_left_by_repair, is_rest_of_fixed=True
     ),
-    # One side could not be seen. From the whole thing down to one value, because the larger cause explains more.
+    # One revision could not be seen. From the whole resource down to one value, because the larger cause explains more.
     NotNewReason("the resource is imported and was already running", _is_imported),
     NotNewReason("the resource may already have been deployed", _was_undecided),
     NotNewReason("it is caused by files that are no longer read", _follows_from_lost_part, for_changes=True),
     NotNewReason("its files weren't read before", _was_unread),
     NotNewReason("the value was unknown before", _was_unknown),
     NotNewReason("this alarm was already missing", _follows_from_first_alarms),
-    # Nobody suffers from it. A part comes one commit before its first use, and goes one commit after its last.
+    # Nobody suffers from it. A component comes one commit before its first use, and goes one commit after its last.
     NotNewReason("the component is currently unused", _is_unused),
     # Last, because these risks do grow. They hold only for missing practices.
     NotNewReason("the component is unchanged and only gained a new caller", _only_has_new_caller),

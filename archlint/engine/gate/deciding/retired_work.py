@@ -72,10 +72,10 @@ class Retirement:
         section, _ = self._pair.kind_of(route[1]) or ("", "")
         return route[2] == "consumes" or (route[2] == "calls" and section in _ENTRY_SECTIONS)
 
-    def takes_subject_of(self, base: ReportedFinding) -> bool:
-        """Return whether the object, alarm, component or call that an old finding is about is deleted."""
-        subject_route = key_of(base, self._pair).subject
-        if base.address in self._deleted_addresses or self._alarm_at(base) in self._deleted_addresses:
+    def takes_subject_of(self, base_finding: ReportedFinding) -> bool:
+        """Return whether the object, alarm, component or call that a base finding is about is deleted."""
+        subject_route = key_of(base_finding, self._pair).subject
+        if base_finding.address in self._deleted_addresses or self._alarm_at(base_finding) in self._deleted_addresses:
             return True
         deleted = (route for route, field in self._fields.items() if _is_deleted(field))
         # A deleted call doesn't count if its component gains another link, such as a queue, that may do the same work.
@@ -83,9 +83,9 @@ class Retirement:
             subject_route[: len(route)] == route and not self._gains_edge(route) for route in deleted if _is_work(route)
         )
 
-    def _alarm_at(self, base: ReportedFinding) -> Address | None:
-        """Return the old address of the alarm that a finding is about, or None if it is not about an alarm."""
-        keys = tuple(split_route(base.path))
+    def _alarm_at(self, base_finding: ReportedFinding) -> Address | None:
+        """Return the base address of the alarm that a finding is about, or None if it is not about an alarm."""
+        keys = tuple(split_route(base_finding.path))
         revisions = self._pair.revisions
         is_alarm = keys[:2] == ALARMS and len(keys) > 2
         return revisions.before.alarms.get(keys[2]) if revisions and is_alarm else None
@@ -108,7 +108,7 @@ class Retirement:
 
     @cached_property
     def _deleted_addresses(self) -> set[Address]:
-        return {thing.address for thing in self._pair.revisions.deleted} if self._pair.revisions else set()
+        return {subject.address for subject in self._pair.revisions.deleted} if self._pair.revisions else set()
 
 
 def _is_deleted(field: ChangedField) -> bool:

@@ -1,4 +1,4 @@
-"""Finds the old findings that are gone only because a change removes capacity or adds load.
+"""Finds the base findings that are gone only because a change removes capacity or adds load.
 
 Many checks report only one band of a risk, and go quiet when it gets worse: a single partition has no hot key.
 """
@@ -35,40 +35,40 @@ class Strain:
         self._new_findings = added
         self._cuts_and_added_loads = [field for field in edits.fields.values() if strain_of(field)]
 
-    def hides(self, base: ReportedFinding, pair: SystemPair) -> bool:
+    def hides(self, base_finding: ReportedFinding, pair: SystemPair) -> bool:
         """Return whether a base finding is only gone because the change removes capacity or adds load.
 
         A cut that causes no new finding may be a real fix, unless the base finding called for more capacity.
         """
-        if base.address is not None:  # a draft's fields don't show what was edited in an object
+        if base_finding.address is not None:  # a draft's fields don't show what was edited in an object
             return False
-        suspects = self._cuts_and_added_loads if _needs_more_capacity(base) else self._harmful_fields
+        suspects = self._cuts_and_added_loads if _needs_more_capacity(base_finding) else self._harmful_fields
         if not suspects:
             return False
         other_routes = self._edits.fields.keys() - {field.route for field in suspects}
         # With no other edit, nothing else can have removed the finding.
         if not other_routes:
             return True
-        risk = key_of(base, pair)
-        returns_if_reverted = self._edits.reverting.has_risk_without(suspects, base.code, risk)
+        key = key_of(base_finding, pair)
+        returns_if_reverted = self._edits.reverting.has_risk_without(suspects, base_finding.code, key)
         # If no trial is possible, assume that only another edit of the same component can have fixed it.
         if returns_if_reverted is None:
-            component_route = risk.field[:2]
+            component_route = key.field[:2]
             return not any(route[:2] == component_route for route in other_routes)
         return returns_if_reverted
 
     def separates(self, head: ReportedFinding, base: ReportedFinding) -> bool:
         """Return whether `head` is a capacity risk caused by less capacity or more load, and `base` is another kind.
 
-        The new finding then isn't the old one in another form, so the old one may count as fixed.
+        The head finding then isn't the base finding in another form, so the base finding may count as fixed.
         """
         if not self._cuts_and_added_loads:
             return False
-        is_old_about_capacity = is_single_point(base) or not _CAPACITY_TRAITS.isdisjoint(base.traits)
-        if is_old_about_capacity:
+        is_base_about_capacity = is_single_point(base) or not _CAPACITY_TRAITS.isdisjoint(base.traits)
+        if is_base_about_capacity:
             return False
-        is_new_about_capacity = not _CAPACITY_TRAITS.isdisjoint(head.traits)
-        return is_new_about_capacity and bool(self._edits.reverting.is_cause(self._cuts_and_added_loads, head))
+        is_head_about_capacity = not _CAPACITY_TRAITS.isdisjoint(head.traits)
+        return is_head_about_capacity and bool(self._edits.reverting.is_cause(self._cuts_and_added_loads, head))
 
     @cached_property
     def _harmful_fields(self) -> list[ChangedField]:

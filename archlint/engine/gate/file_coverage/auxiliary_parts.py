@@ -15,7 +15,7 @@ _SWITCHED_OFF = re.compile(r"""(?i)[:=]\s*["']?(?:false|0|null|\[\]|\{\})["']?\s
 
 
 def lost_parts(comparisons: Iterable[EnvironmentResult]) -> set[str]:
-    """Return the names of the auxiliary parts that a production loses, and of the secrets that it newly lacks."""
+    """Return the names of the auxiliary parts that an environment loses, and of the secrets that it newly lacks."""
     names: set[str] = set()
     for comparison in comparisons:
         base = list(_auxiliary_inputs(comparison.base))
@@ -28,14 +28,18 @@ def lost_parts(comparisons: Iterable[EnvironmentResult]) -> set[str]:
 
 
 def reduced_parts(
-    old: Sequence[UnreadInput], new: Sequence[UnreadInput], deleted: Set[int], written: Set[int], file: ChangedFile
+    base_parts: Sequence[UnreadInput],
+    head_parts: Sequence[UnreadInput],
+    deleted: Set[int],
+    written: Set[int],
+    file: ChangedFile,
 ) -> Iterator[str]:
     """Yield the names of the auxiliary parts whose settings an edit of this file deletes or switches off."""
-    names = {unread.name for unread in old if unread.is_auxiliary and not unread.is_secret}
-    for name in names.intersection(unread.name for unread in new):
-        before = [file.base[line - 1] for line in _lines_of_part(name, old, deleted)]
-        after = [file.head[line - 1] for line in _lines_of_part(name, new, written)]
-        if len(after) < len(before) or _count_switched_off(after) > _count_switched_off(before):
+    names = {unread.name for unread in base_parts if unread.is_auxiliary and not unread.is_secret}
+    for name in names.intersection(unread.name for unread in head_parts):
+        base_lines = [file.base[line - 1] for line in _lines_of_part(name, base_parts, deleted)]
+        head_lines = [file.head[line - 1] for line in _lines_of_part(name, head_parts, written)]
+        if len(head_lines) < len(base_lines) or _count_switched_off(head_lines) > _count_switched_off(base_lines):
             yield name
 
 

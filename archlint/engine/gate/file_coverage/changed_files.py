@@ -1,6 +1,6 @@
 """Gives each changed deployment file a verdict: compared, for another environment, unused, or not checked.
 
-This needs only the inventories of both sides, so it works for a cached report without a draft.
+This needs only the inventories of both snapshots, so it works for a cached report without a draft.
 """
 
 from __future__ import annotations
@@ -44,10 +44,10 @@ _ENCRYPTED = re.compile(r"\$ANSIBLE_VAULT;|\bENC\[")
 
 
 class ChangedFileVerdicts:
-    """Gives verdicts on the changed files, from the comparisons of all productions. Paths are real and absolute."""
+    """Gives verdicts on the changed files, from the comparisons of all environments. Paths are real and absolute."""
 
     def __init__(
-        self, context: GateContext[Revision], usual: EnvironmentResult, comparisons: Sequence[EnvironmentResult]
+        self, context: GateContext[Revision], default: EnvironmentResult, comparisons: Sequence[EnvironmentResult]
     ) -> None:
         revision = context.revision
         request = context.request
@@ -56,14 +56,14 @@ class ChangedFileVerdicts:
         self._revision = revision
         self._request = request
         self._comparisons = comparisons
-        self._default_inventory = usual.report.inventory or Contents()
-        self._sides = (*base_snapshots, *head_snapshots)
-        self._old = _merge_inventories(base_snapshots, revision)
-        self._new = _merge_inventories(head_snapshots, revision)
-        is_chosen = bool(usual.report.inventory and usual.report.inventory.is_chosen)
-        roles = _configured_roles(self._sides, request)
-        self._unused = UnusedFiles(revision, self._old, self._new, roles, is_chosen=is_chosen)
-        self._environments = OtherEnvironments(revision, self._old, self._new)
+        self._default_inventory = default.report.inventory or Contents()
+        self._snapshots = (*base_snapshots, *head_snapshots)
+        self._base_inventory = _merge_inventories(base_snapshots, revision)
+        self._head_inventory = _merge_inventories(head_snapshots, revision)
+        is_chosen = bool(default.report.inventory and default.report.inventory.is_chosen)
+        roles = _configured_roles(self._snapshots, request)
+        self._unused = UnusedFiles(revision, self._base_inventory, self._head_inventory, roles, is_chosen=is_chosen)
+        self._environments = OtherEnvironments(revision, self._base_inventory, self._head_inventory)
         self._lost_parts = lost_parts(comparisons)
         self._file = context.file
 
@@ -72,8 +72,8 @@ class ChangedFileVerdicts:
         changed = (path for path in self._revision.changed if not self._is_left_out(path))
         verdicts = {path: verdict for path in changed if (verdict := self._verdict(path))}
         verdicts |= self._verdicts_for_computed_inputs(verdicts)
-        undecided = partly_checked_files(self._comparisons, verdicts, self._request.exclude)
-        return dict(self._verdicts_for_switched_parts()) | verdicts | undecided
+        partly_checked = partly_checked_files(self._comparisons, verdicts, self._request.exclude)
+        return dict(self._verdicts_for_switched_parts()) | verdicts | partly_checked
 
     def _verdict(self, path: str) -> FileVerdict | None:
         """Return the verdict on one changed file, or None if it is no deployment file."""
@@ -100,7 +100,7 @@ class ChangedFileVerdicts:
         return verdict_on_guess(path, entry, self._default_inventory, self._revision, self._request) or verdict
 
     def _verdict_on_unused_file(self, path: str) -> FileVerdict | None:
-        """Return the verdict on a file that no production reads.
+        """Return the verdict on a file that production doesn't read.
 
         "Not checked" becomes None if only image tags change, or if `exclude` lists the file's part ID.
         """
@@ -115,7 +115,7 @@ class ChangedFileVerdicts:
 
     @cached_property
     def _unread_inputs(self) -> list[UnreadInput]:
-        return list(dict.fromkeys((*self._new.unread_inputs, *self._old.unread_inputs)))
+        return list(dict.fromkeys((*self._head_inventory.unread_inputs, *self._base_inventory.unread_inputs)))
 
     def _needs_review(self, unread: UnreadInput, reduced: Container[str] = ()) -> bool:
         """Return whether editing an unread part makes the result "Incomplete".
@@ -137,9 +137,11 @@ class ChangedFileVerdicts:
 
     @cached_property
     def _read_paths(self) -> set[str]:
-        """Return the paths of all files that either side has read."""
-        drawn = (path for snapshot in self._sides for draft in snapshot.drafts.values() for path in draft.drawn_from)
-        return {*self._old.inputs, *self._new.inputs, *map(os.path.realpath, set(drawn))}
+        """Return the paths of all files that either snapshot has read."""
+        drawn = (
+            path for snapshot in self._snapshots for draft in snapshot.drafts.values() for path in draft.drawn_from
+        )
+        return {*self._base_inventory.inputs, *self._head_inventory.inputs, *map(os.path.realpath, set(drawn))}
 
     def _touched_unread_parts(self, path: str) -> list[UnreadInput]:
         """Return the unread parts that the edits to this file affect, and that need a review.
@@ -148,8 +150,12 @@ class ChangedFileVerdicts:
         """
         # A file that is read may also belong to an unread part that covers one of its folders.
         places = set(with_folders(path)) if path in self._read_paths else {path}
-        head_parts = [unread for unread in self._new.unread_inputs if unread.path in places and not unread.form]
-        base_parts = [unread for unread in self._old.unread_inputs if unread.path in places and not unread.form]
+        head_parts = [
+            unread for unread in self._head_inventory.unread_inputs if unread.path in places and not unread.form
+        ]
+        base_parts = [
+            unread for unread in self._base_inventory.unread_inputs if unread.path in places and not unread.form
+        ]
         if not head_parts and not base_parts:
             return []
         file = self._file(path)
@@ -241,7 +247,7 @@ class ChangedFileVerdicts:
         reported_parts = {part for verdict in verdicts.values() for part in verdict.parts}
         changed_parts = []
         for inputs, is_removed in _changed_inputs(self._comparisons):
-            inventory = self._old if is_removed else self._new
+            inventory = self._base_inventory if is_removed else self._head_inventory
             path = os.path.realpath(inputs.origin.file.name)
             in_file = (
                 unread for unread in inventory.unread_inputs if unread.path == path and self._needs_review(unread)
@@ -257,16 +263,19 @@ class ChangedFileVerdicts:
     def _verdicts_for_switched_parts(self) -> Iterator[tuple[str, FileVerdict]]:
         """Yield "not checked" for each unchanged unread part that another edit adds to or removes from production."""
         changed = {ancestor for path in self._revision.changed for ancestor in with_folders(path)}
-        for snapshot, other_snapshot, verb in ((self._old, self._new, "no longer"), (self._new, self._old, "now")):
-            if not other_snapshot.entries:
-                continue  # that side has no live manifest: adding one changes nothing that is deployed
+        for inventory, other_inventory, verb in (
+            (self._base_inventory, self._head_inventory, "no longer"),
+            (self._head_inventory, self._base_inventory, "now"),
+        ):
+            if not other_inventory.entries:
+                continue  # that snapshot has no live manifest: adding one changes nothing that is deployed
             edited_or_in_both = {
                 *changed,
-                *other_snapshot.inputs,
-                *(unread.path for unread in other_snapshot.unread_inputs),
+                *other_inventory.inputs,
+                *(unread.path for unread in other_inventory.unread_inputs),
             }
             parts_by_path: dict[str, list[UnreadInput]] = {}
-            for unread in snapshot.unread_inputs:
+            for unread in inventory.unread_inputs:
                 if unread.path in edited_or_in_both:
                     continue
                 is_broken_or_unsupported = unread.is_rejected or unread.form
@@ -281,7 +290,7 @@ class ChangedFileVerdicts:
 
 
 def _configured_roles(snapshots: Iterable[RevisionSnapshot], request: Request) -> list[StatedRole]:
-    """Return the `roles` from the configurations of all manifests of these sides."""
+    """Return the `roles` from the configurations of all manifests of these snapshots."""
     if (configurations := request.configurations) is None:
         return []
     manifests = dict.fromkeys(
@@ -303,7 +312,7 @@ def _changed_inputs(comparisons: Iterable[EnvironmentResult]) -> Iterator[tuple[
 
 
 def _inputs_by_address(snapshot: RevisionSnapshot) -> dict[Address, Inputs]:
-    """Return the inputs of a side's unread Terraform modules and resources, by address."""
+    """Return the inputs of a snapshot's unread Terraform modules and resources, by address."""
     all_inputs = (inputs for draft in snapshot.drafts.values() for inputs in draft.production.inputs)
     return {inputs.address: inputs for inputs in all_inputs if inputs.address.format == TERRAFORM}
 
@@ -326,23 +335,25 @@ def _lines_with_code(numbers: Iterable[int], lines: Sequence[str]) -> set[int]:
 
 
 def _merge_inventories(snapshots: Sequence[RevisionSnapshot], revision: Revision) -> Contents:
-    """Return one inventory for the sides of all productions.
+    """Return one inventory for the snapshots of all environments.
 
-    If a file is named after a production that reads it, only that production decides what in it is unread.
+    If a file is named after an environment that reads it, only that environment decides what in it is unread.
     """
     inventories = [snapshot.report.inventory for snapshot in snapshots if snapshot.report.inventory]
-    inputs_by_production: dict[str, set[str]] = {}
+    inputs_by_environment: dict[str, set[str]] = {}
     for inventory in inventories:
         if inventory.environments:
-            inputs_by_production.setdefault(inventory.environments[0], set()).update(inventory.inputs)
+            inputs_by_environment.setdefault(inventory.environments[0], set()).update(inventory.inputs)
     unread_inputs = [unread for snapshot in snapshots for unread in inputs_of_named_sources(snapshot)]
     for inventory in inventories:
         for unread in inventory.unread_inputs:
             owner = (
-                production_of(revision.from_root(unread.path), inputs_by_production) if len(inventories) > 1 else None
+                production_of(revision.from_root(unread.path), inputs_by_environment) if len(inventories) > 1 else None
             )
             is_read_by_other = (
-                owner is not None and owner not in inventory.environments and unread.path in inputs_by_production[owner]
+                owner is not None
+                and owner not in inventory.environments
+                and unread.path in inputs_by_environment[owner]
             )
             if not is_read_by_other:
                 unread_inputs.append(unread)

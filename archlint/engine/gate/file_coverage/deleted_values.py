@@ -123,7 +123,7 @@ def _public_values(pairs: Iterable[SystemPair]) -> set[str]:
 
 
 def _safe_key_and_value(value: _DeletedValue, file: ChangedFile, public: Container[str]) -> tuple[str, str]:
-    """Return the key and the old value for a message, with a placeholder for whichever may be a secret."""
+    """Return the key and the base value for a message, with a placeholder for whichever may be a secret."""
     if value.line in file.base_secrets:
         return "a secret", THERE
     quoted = safe_to_show(value.key, value.text) if value.text in public else ""
@@ -131,11 +131,11 @@ def _safe_key_and_value(value: _DeletedValue, file: ChangedFile, public: Contain
 
 
 def _origins_of_deleted_subjects(pair: SystemPair) -> Iterator[Origin]:
-    """Yield the old places of the objects, resources and components that are deleted as a whole."""
+    """Yield the base places of the objects, resources and components that are deleted as a whole."""
     assert pair.revisions is not None
     assert pair.base_draft is not None
     assert pair.head_draft is not None
-    yield from (thing.origin for thing in pair.revisions.deleted)
+    yield from (subject.origin for subject in pair.revisions.deleted)
     for path, origin in pair.base_draft.finished.origins.items():
         name = str(path[1]) if path[1:] else ""
         if name in pair.base_draft.addresses and pair.renamed(name) not in pair.head_draft.addresses:
@@ -145,7 +145,7 @@ def _origins_of_deleted_subjects(pair: SystemPair) -> Iterator[Origin]:
 def _origins_of_evaluated_values(
     pair: SystemPair, diff: Iterable[ChangedField], files: Container[str]
 ) -> Iterator[Origin]:
-    """Yield the places of the old values whose deletion checks can evaluate.
+    """Yield the places of the base values whose deletion checks can evaluate.
 
     That is so if the field gets another value, if its default is known, or if it is a store's safeguard or forces its
     replacement.
@@ -164,13 +164,13 @@ def _origins_of_evaluated_values(
 
 
 def _edited_subjects(revisions: Revisions) -> Iterable[tuple[Address, Part]]:
-    """Return the address and old content of each object, module input and resource that the change edits."""
-    snapshots = [(base.address, base.part, head.part) for base, head in revisions.kept_objects]
-    snapshots += [(base.address, base.values, head.values) for base, head in revisions.kept_inputs]
+    """Return the address and base content of each object, module input and resource that the change edits."""
+    contents = [(base.address, base.part, head.part) for base, head in revisions.kept_objects]
+    contents += [(base.address, base.values, head.values) for base, head in revisions.kept_inputs]
     for change in revisions.resources:
         if change.before and change.after:
-            snapshots.append((change.address, change.before.body.part, change.after.body.part))
-    return [(address, base) for address, base, head in snapshots if base.value != head.value]
+            contents.append((change.address, change.before.body.part, change.after.body.part))
+    return [(address, base) for address, base, head in contents if base.value != head.value]
 
 
 def _leaves(part: Part, keys: tuple[str, ...]) -> Iterator[tuple[str, Part]]:

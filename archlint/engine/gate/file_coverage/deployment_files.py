@@ -23,12 +23,12 @@ def with_deployment_files(
 ) -> GateResult:
     """Return the merged result with a verdict on each changed file, and with the deletions that no check evaluated."""
     revision = context.revision
-    bases = [compared.base for compared in environments.results]
+    base_snapshots = [compared.base for compared in environments.results]
     by_path = ChangedFileVerdicts(context, environments.default, environments.results).verdicts()
-    by_path |= dict(verdicts_without_history(revision, bases, by_path))
+    by_path |= dict(verdicts_without_history(revision, base_snapshots, by_path))
     verdicts = tuple(by_path[path] for path in sorted(by_path))
     deletions = unread_deletions(environments.results, result.report, verdicts, context)
-    report = result.report.with_notes(map(Note, notes_on_private_inputs(revision, bases)))
+    report = result.report.with_notes(map(Note, notes_on_private_inputs(revision, base_snapshots)))
     # `exclude` drops the verdict on a file without a base version, but can't make its findings old or fixed.
     report, summary = mark_unchecked_findings(report, result.summary, verdicts)
     verdicts = without_excluded_files(verdicts, context.request.exclude)

@@ -38,21 +38,21 @@ def gate_notes(context: GateContext[Revision], report: Report, policy: Sequence[
         yield f"{names} changed since {revision.name}, but the base version still decides what is suppressed"
     yield from _changed_technologies(revision, request)
     if request.stand_in is None:
-        for base in vanished_manifests(context, report):
-            yield f"{base.name} was checked at {revision.name} but is no longer checked"
+        for manifest in vanished_manifests(context, report):
+            yield f"{manifest.name} was checked at {revision.name} but is no longer checked"
 
 
 def changed_policy(context: GateContext[Revision]) -> list[str]:
-    """Return the paths of the configurations and rule files that differ. Their old versions check the change."""
+    """Return the paths of the configurations and rule files that differ. Their base versions check the change."""
     revision = context.revision
     request = context.request
     changed: list[str] = []
-    if (base := request.configurations) is not None:
-        head = base.at(revision.head.with_untracked)
+    if (base_configurations := request.configurations) is not None:
+        head_configurations = base_configurations.at(revision.head.with_untracked)
         manifests = (source.name for source in context.sources if not source.is_other)
-        pairs = [(head.of_run(), base.of_run())]
-        pairs += ((head.of_manifest(name), base.of_manifest(name)) for name in manifests)
-        changed += (path for now, before in pairs for path in _changed_configuration_files(now, before))
+        pairs = [(head_configurations.of_run(), base_configurations.of_run())]
+        pairs += ((head_configurations.of_manifest(name), base_configurations.of_manifest(name)) for name in manifests)
+        changed += (path for head, base in pairs for path in _changed_configuration_files(head, base))
     rules = (path for path in request.rules if not _is_installed(path, revision, request))
     return list(dict.fromkeys((*changed, *_changed_files(revision, rules))))
 
@@ -81,20 +81,23 @@ def _changed_technologies(revision: Revision, request: Request) -> Iterator[str]
 
 
 def vanished_manifests(context: GateContext[Revision], report: Report) -> Iterator[Source]:
-    """Yield the old manifests that are renamed, ignored by git or deleted, unless another now has their system."""
+    """Yield the base manifests that are renamed, ignored by git or deleted, unless another now has their system."""
     request = context.request
     names = {source.name for source in context.sources} | request.others.replaced
     described = report.scope.named or report.scope.systems
-    for base in old_manifests(context.revision, request.places, request.exclude, (), below_places=True):
-        if base.name not in names and system_name_in(load(base.content, base.name).document.data) not in described:
-            yield base
+    for manifest in old_manifests(context.revision, request.places, request.exclude, (), below_places=True):
+        if (
+            manifest.name not in names
+            and system_name_in(load(manifest.content, manifest.name).document.data) not in described
+        ):
+            yield manifest
 
 
-def _changed_configuration_files(now: Configuration, base: Configuration) -> Iterator[str]:
+def _changed_configuration_files(head: Configuration, base: Configuration) -> Iterator[str]:
     """Yield the paths of the configuration files whose settings differ, or that only one revision has."""
-    head_settings = {file.path: file.data for file in now.files}
+    head_settings = {file.path: file.data for file in head.files}
     base_settings = {file.path: file.data for file in base.files}
-    plugin_paths = {file.path for file in (*now.files, *base.files) if file.plugin}
+    plugin_paths = {file.path for file in (*head.files, *base.files) if file.plugin}
     for path in head_settings | base_settings:
         is_in_both = path in head_settings and path in base_settings
         # A plugin's file is added or removed by an `extend` line, and the file with that line is reported instead.
@@ -118,15 +121,17 @@ def existing_notes(report: Report, change: RevisionPair) -> frozenset[Note]:
 
     A note counts as the same even if its line, its count, its file or the name of its component has changed.
     """
-    before = change.base.report
-    base_notes = (*before.note_records, *before.source_error_records)
-    old = set(map(_identity_in_file, base_notes))
-    new = set(map(_identity_in_file, report.note_records))
+    base_report = change.base.report
+    base_notes = (*base_report.note_records, *base_report.source_error_records)
+    base_identities = set(map(_identity_in_file, base_notes))
+    head_identities = set(map(_identity_in_file, report.note_records))
     # Only a note that has left its place can have moved. The same note on a second file is new.
-    vanished = [note for note in base_notes if _identity_in_file(note) not in new]
+    vanished = [note for note in base_notes if _identity_in_file(note) not in head_identities]
     pairs = map(change.matching.pair, report.scope.systems)
     moved = {_identity(_renamed(note, pair.renamed)) for pair in pairs for note in vanished}
-    return frozenset(note for note in report.note_records if _identity_in_file(note) in old or _identity(note) in moved)
+    return frozenset(
+        note for note in report.note_records if _identity_in_file(note) in base_identities or _identity(note) in moved
+    )
 
 
 def _identity(note: Note) -> Hashable:

@@ -25,7 +25,7 @@ def partly_checked_files(
 
     If the file that sets the value is unchanged, any compared file may have the edit, so all get that verdict.
     """
-    undecided: dict[str, FileVerdict] = {}
+    partly_checked: dict[str, FileVerdict] = {}
     for comparison in comparisons:
         for unchecked in unchecked_in(comparison):
             if any(is_excluded_part(part, exclude) for part in unchecked.parts):
@@ -33,14 +33,14 @@ def partly_checked_files(
             source_path = os.path.realpath(unchecked.file)
             affected_paths = [source_path] if source_path in verdicts else list(verdicts)
             for path in affected_paths:
-                current = undecided.get(path, verdicts[path])
+                current = partly_checked.get(path, verdicts[path])
                 if verdicts[path].status == "compared":
-                    undecided[path] = _merge_parts_and_ignores(
+                    partly_checked[path] = _merge_parts_and_ignores(
                         other=current, verdict=replace(unchecked, file=current.file)
                     )
                 elif current.status == "not-judged":
-                    undecided[path] = _merge_parts_and_ignores(other=unchecked, verdict=current)
-    return undecided
+                    partly_checked[path] = _merge_parts_and_ignores(other=unchecked, verdict=current)
+    return partly_checked
 
 
 def _merge_parts_and_ignores(other: FileVerdict, verdict: FileVerdict) -> FileVerdict:
@@ -61,7 +61,7 @@ def unchecked_in(comparison: EnvironmentResult) -> Iterator[FileVerdict]:
 
 
 def _lost_verdicts(unchecked: Iterable[UncheckedFinding]) -> Iterator[FileVerdict]:
-    """Yield "not checked" for each old finding whose check now misses a value."""
+    """Yield "not checked" for each base finding whose check now misses a value."""
     for finding in (entry.finding for entry in unchecked if entry.misses_value):
         reason = f"{finding.code} reported a finding before, but a value it needs is now missing"
         advice = "set the value that `archlint check --show-unknown` names"
@@ -70,7 +70,7 @@ def _lost_verdicts(unchecked: Iterable[UncheckedFinding]) -> Iterator[FileVerdic
 
 
 def _unknown_values(report: Report) -> Iterator[FileVerdict]:
-    """Yield "not checked" for each value that a check of changes needs and one side does not know."""
+    """Yield "not checked" for each value that a check of changes needs and one snapshot does not know."""
     codes = report.codes_visiting(*CHANGE_SUBJECTS)
     for group in report.not_evaluated:
         if group.code in codes:

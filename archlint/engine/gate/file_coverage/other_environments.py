@@ -17,7 +17,7 @@ _ADVICE = "if production should use it, rename it so that its path doesn't name 
 
 
 class OtherEnvironments:
-    """Finds new references from production to other environments. `old` and `new` are production's inventories."""
+    """Finds new references from production to other environments. `base` and `head` are production's inventories."""
 
     def __init__(self, revision: Revision, base: Contents, head: Contents) -> None:
         self._revision = revision
@@ -60,6 +60,6 @@ def _other_environment(name: str) -> EnvironmentLabel | None:
 
 
 def _is_production_counterpart(name: str, base_name: str) -> bool:
-    """Return whether the old path is the same as the new one, except that it names production."""
+    """Return whether the base path is the same as the head path, except that it names production."""
     base = read_path(base_name)
     return base.label is not None and base.label.kind == PRODUCTION and base.rest == read_path(name).rest

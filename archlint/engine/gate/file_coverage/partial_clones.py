@@ -37,12 +37,12 @@ def account_for_partial_clone(
     for path in revision.changed:
         name = shown_path(path)
         if is_manifest(os.path.basename(path)):
-            is_in_doubt = is_base_broken and name in live_manifests
+            is_unchecked = is_base_broken and name in live_manifests
         else:
             # "unused" can't be trusted, because a missing file may use this one.
             has_reliable_verdict = name in verdicts and verdicts[name].status != "unused" and not is_base_broken
-            is_in_doubt = not has_reliable_verdict and _may_deploy(revision.from_root(path))
-        if is_in_doubt:
+            is_unchecked = not has_reliable_verdict and _may_deploy(revision.from_root(path))
+        if is_unchecked:
             verdicts[name] = FileVerdict(name, "not-judged", _REASON, _ADVICE, has_old_state=False)
     report = report.with_notes([Note(f"{_REASON}; {_ADVICE}")])
     if is_base_broken:

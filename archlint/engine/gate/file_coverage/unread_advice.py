@@ -43,7 +43,7 @@ def unread_verdicts(
 
 
 def _inputs(snapshot: RevisionSnapshot) -> set[str]:
-    """Return the real paths of the manifests and deployment files that a side reads."""
+    """Return the real paths of the manifests and deployment files that a snapshot reads."""
     paths = {source.name for source in snapshot.sources} | set(snapshot.inventory.inputs)
     for draft in snapshot.drafts.values():
         paths.update(draft.drawn_from)

@@ -75,16 +75,16 @@ def changes_only_image_tags(file: ChangedFile) -> bool:
     """Return whether each edited line only names another version of the same image."""
     if len(file.base) != len(file.head) or file.base == file.head:
         return False
-    for index, (base, head) in enumerate(zip(file.base, file.head, strict=True)):
-        if base == head:
+    for index, (base_line, head_line) in enumerate(zip(file.base, file.head, strict=True)):
+        if base_line == head_line:
             continue
         # A bare `tag` may also be the version of a chart or module, so see whether `image` or `ref:` is nearer.
         context = "".join(file.head[max(index - _IMAGE_BLOCK_LINES, 0) : index + 1]).lower()
-        is_image = context.rfind("image") > context.rfind("ref:") or "newTag" in head
+        is_image = context.rfind("image") > context.rfind("ref:") or "newTag" in head_line
         if not is_image:
             return False
         # Group 1 of each pattern is the matched text without its version.
-        is_equal_without_version = any(tag.sub(r"\1", base) == tag.sub(r"\1", head) for tag in _IMAGE_TAGS)
+        is_equal_without_version = any(tag.sub(r"\1", base_line) == tag.sub(r"\1", head_line) for tag in _IMAGE_TAGS)
         if not is_equal_without_version:
             return False
     return True

@@ -1,4 +1,4 @@
-"""Verdicts on the changed files that no production reads: by their entry in the inventory, or by their name."""
+"""Verdicts on the changed files that production doesn't read: by their entry in the inventory, or by their name."""
 
 from __future__ import annotations
 
@@ -34,22 +34,22 @@ _VALUES_FILES = (".yaml", ".yml", ".gotmpl")
 
 
 class UnusedFiles:
-    """Gives verdicts on changed files that no production reads.
+    """Gives verdicts on changed files that production doesn't read.
 
-    `old` and `new` are the inventories. `is_chosen` means that the user has said which production counts.
+    `base` and `head` are the inventories. `is_chosen` means that the user has said which environment counts.
     """
 
     def __init__(
         self, revision: Revision, base: Contents, head: Contents, roles: Sequence[StatedRole], *, is_chosen: bool
     ) -> None:
         self._revision = revision
-        self._old = base
-        self._new = head
+        self._base = base
+        self._head = head
         self._roles = roles
         self._is_chosen_by_user = is_chosen
 
     def verdict(self, path: str) -> FileVerdict | None:
-        """Return the verdict on a changed file that no production reads, or None if it is no deployment file."""
+        """Return the verdict on a changed file that production doesn't read, or None if it is no deployment file."""
         if entry := self.set_aside_entry(path):
             return self._verdict_by_entry(path, entry)
         return self._verdict_without_entry(path)
@@ -66,13 +66,13 @@ class UnusedFiles:
         """Return the entries of both inventories by their real path."""
         real_folder = cache(os.path.realpath)
         entries: dict[str, Entry] = {}
-        for entry in (*self._old.listed, *self._new.listed):
+        for entry in (*self._base.listed, *self._head.listed):
             folder, name = os.path.split(os.path.abspath(entry.path))
             path = os.path.join(real_folder(folder), name)
-            if entry.rule == "other-manifest" and path in self._new.searched:
+            if entry.rule == "other-manifest" and path in self._head.searched:
                 continue  # one manifest skipped this folder, but the folder's own manifest searched it
             if entry.rule == OTHER_PRODUCTION:
-                entries.setdefault(path, entry)  # that production's own entry takes precedence
+                entries.setdefault(path, entry)  # that environment's own entry takes precedence
             else:
                 entries[path] = entry
         return entries
@@ -93,9 +93,9 @@ class UnusedFiles:
         return self._verdict_on_other_environment(path, entry)
 
     def _verdict_on_other_environment(self, path: str, entry: Entry) -> FileVerdict:
-        """Return "other-environment", or "not checked" if the file may belong to a production that wasn't read."""
+        """Return "other-environment", or "not checked" if the file may belong to an unread production environment."""
         is_production = entry.environment and WantedEnvironment(entry.environment).kind == PRODUCTION
-        if entry.environment in self._new.other_productions or (is_production and self._is_decided_by_rule(entry)):
+        if entry.environment in self._head.other_productions or (is_production and self._is_decided_by_rule(entry)):
             reason = f"it belongs to '{entry.environment}', which wasn't read"
             advice = f"run again with `--env {shell_words(entry.environment)}`"
             return FileVerdict(shown_path(path), "not-judged", reason, advice)
@@ -115,8 +115,8 @@ class UnusedFiles:
 
         An environment such as `prod-us` may match neither folder.
         """
-        chosen = self._new.environments if self._is_chosen_by_user else ()
-        originals = (entry for entry in self._new.of("deploys") if entry.form == copy.form)
+        chosen = self._head.environments if self._is_chosen_by_user else ()
+        originals = (entry for entry in self._head.of("deploys") if entry.form == copy.form)
         return not production_of(copy.path, chosen) and any(production_of(entry.path, chosen) for entry in originals)
 
     def _verdict_without_entry(self, path: str) -> FileVerdict | None:
@@ -152,11 +152,11 @@ class UnusedFiles:
 
     def _is_other_environment(self, label: EnvironmentLabel, relative_path: str) -> bool:
         """Return whether the environment that a path names, such as `staging`, is one that this run need not check."""
-        if label.name in self._new.environments:
+        if label.name in self._head.environments:
             return False
-        is_known = label.name in self._new.other_environments
-        if label.kind == PRODUCTION and self._new.is_production:
-            # A second production must be checked too, unless the user has chosen which one counts.
+        is_known = label.name in self._head.other_environments
+        if label.kind == PRODUCTION and self._head.is_production:
+            # An additional production environment must be checked too, unless the user has chosen which one counts.
             return is_known and self._is_chosen_by_user
         if is_known:
             return True
@@ -171,8 +171,8 @@ class UnusedFiles:
         return None
 
     def is_searched(self, path: str) -> bool:
-        """Return whether the path is in a folder that either side has searched."""
-        return not {*self._old.searched, *self._new.searched}.isdisjoint(with_folders(path))
+        """Return whether the path is in a folder that either snapshot has searched."""
+        return not {*self._base.searched, *self._head.searched}.isdisjoint(with_folders(path))
 
 
 def holds_secrets(path: str) -> bool:

@@ -51,12 +51,12 @@ class CrossSystemAttribution:
     def without_suppressions_of_others(self, report: Report) -> Report:
         """Return the report in which no other system suppresses a risk that the change adds to it."""
         findings = (
-            replace(finding, suppressed=None) if self._is_accepted_by_others(finding) else finding
+            replace(finding, suppressed=None) if self._is_suppressed_by_others(finding) else finding
             for finding in report.findings
         )
         return replace(report, findings=tuple(findings))
 
-    def _is_accepted_by_others(self, finding: ReportedFinding) -> bool:
+    def _is_suppressed_by_others(self, finding: ReportedFinding) -> bool:
         """Return whether a suppression in an unchanged system hides a risk that this change adds or worsens."""
         if finding.suppressed is None:
             return False
@@ -66,12 +66,16 @@ class CrossSystemAttribution:
 
     def _outgrows_a_waiver(self, finding: ReportedFinding) -> bool:
         """Return whether a risk in another system now exceeds the `at` of an author's waiver, by any amount."""
-        base = self._change.matching.base_finding_of.get(finding.fingerprint)
-        if base is None or not has_less_exposure(base, finding) or not self._is_unchanged(finding.system):
+        base_finding = self._change.matching.base_finding_of.get(finding.fingerprint)
+        if (
+            base_finding is None
+            or not has_less_exposure(base_finding, finding)
+            or not self._is_unchanged(finding.system)
+        ):
             return False
         today = self._change.context.request.today
         return any(
-            any(waivers_of(base, ways, today)) and not any(waivers_of(finding, ways, today))
+            any(waivers_of(base_finding, ways, today)) and not any(waivers_of(finding, ways, today))
             for ways in self._connecting_elements(finding)
         )
 
@@ -87,21 +91,21 @@ class CrossSystemAttribution:
 
         To their team it is no worse. But the change has added the dependency.
         """
-        base = self._change.matching.base_finding_of.get(finding.fingerprint)
-        if base is None or not finding.lost or finding.severity < WARNING or not self._others.joined:
+        base_finding = self._change.matching.base_finding_of.get(finding.fingerprint)
+        if base_finding is None or not finding.lost or finding.severity < WARNING or not self._others.joined:
             return False
         # An outage finding's related places show what it takes down, so a new file there is a newly affected system.
-        gained = {place.file for place in finding.related} - {place.file for place in base.related}
+        gained = {place.file for place in finding.related} - {place.file for place in base_finding.related}
         # A manifest that has only moved has no base file of its name.
         edited = gained & self._others.touched & self._change.base.report.sources.keys()
         return bool(edited) and self._is_unchanged(finding.system)
 
     def attributed(self, report: Report) -> Report:
-        """Return the report with each new finding at its author's line, and without the others' old findings."""
+        """Return the report with each new finding at its author's line, and without the others' existing findings."""
         placed = filter(None, map(self._place_for_author, report.findings))
         # A finding that is still in another team's export doesn't follow from this change.
         findings = [finding for finding in placed if finding.file not in self._other_teams_files]
-        notes = dict.fromkeys((*report.note_records, *filter(None, map(self._note_on_old_error, report.findings))))
+        notes = dict.fromkeys((*report.note_records, *filter(None, map(self._note_on_existing_error, report.findings))))
         subsumed = tuple(self._place_hidden(report))
         return replace(with_findings(report, findings), note_records=tuple(notes), subsumed=subsumed)
 
@@ -117,7 +121,7 @@ class CrossSystemAttribution:
 
     @cached_property
     def _files(self) -> dict[str, str]:
-        """Return the manifest of each system after the change."""
+        """Return the manifest of each system in the head revision."""
         return {name: snapshot.document.name for name, snapshot in self._change.head.system_snapshots.items()}
 
     def _is_unchanged(self, system: str) -> bool:
@@ -221,7 +225,7 @@ class CrossSystemAttribution:
         subject = subject_of(finding, workspace)
         link = (subject and link_towards(subject, self._edited_systems)) or workspace.systems[self._edited_systems[0]]
         file = link.system.document.name
-        return self._apply_own_acceptances(
+        return self._apply_own_suppressions(
             moved(finding, file, place_of_field(link, ""), workspace, self._edited_manifests)
         )
 
@@ -246,9 +250,9 @@ class CrossSystemAttribution:
         place = _place_of(edit, self._change.context.file(edit.file).head)
         workspace = self._joined.head.workspace
         finding = moved(finding, edit.file, place, workspace, self._edited_manifests, own_fix or advise_rollback(edit))
-        return self._apply_own_acceptances(replace(finding, edits=tuple(edits)))
+        return self._apply_own_suppressions(replace(finding, edits=tuple(edits)))
 
-    def _apply_own_acceptances(self, finding: ReportedFinding) -> ReportedFinding:
+    def _apply_own_suppressions(self, finding: ReportedFinding) -> ReportedFinding:
         """Return the finding suppressed by a waiver or an existing ignore of an edited system, if one applies.
 
         An ignore sets no limit, so it can't cover a risk that has grown. Such a finding gets advice on a waiver
@@ -260,8 +264,10 @@ class CrossSystemAttribution:
             if suppression := find_suppressing_waiver(finding, elements, change):
                 return replace(finding, suppressed=suppression)
         element = next((element for elements in elements_by_system for element in elements), None)
-        base = change.matching.base_finding_of.get(finding.fingerprint)
-        has_grown = base is not None and base.severity >= WARNING and is_worse_for_gate(finding, base)
+        base_finding = change.matching.base_finding_of.get(finding.fingerprint)
+        has_grown = (
+            base_finding is not None and base_finding.severity >= WARNING and is_worse_for_gate(finding, base_finding)
+        )
         if element is not None and (has_grown or self._outgrows_a_waiver(finding)):
             return replace(finding, waiver_advice=(advise_waiver(finding, element, change.context.request.today),))
         return self._apply_existing_ignore(finding)
@@ -276,12 +282,12 @@ class CrossSystemAttribution:
         return finding
 
     def _is_excused(self, error: ReportedFinding) -> bool:
-        """Return whether a manifest error is old, and either another team's or a reference that their change broke."""
+        """Return whether a manifest error existed, and is another team's or a reference that their change broke."""
         if not self._change.matching.existed_before(error):
             return False
         return self._is_unchanged(error.system) or reference_of(error, self._change.head) is not None
 
-    def _note_on_old_error(self, finding: ReportedFinding) -> Note | None:
+    def _note_on_existing_error(self, finding: ReportedFinding) -> Note | None:
         """Return the note that replaces an excused error of a manifest in the repository, or None."""
         if (
             finding.code not in MANIFEST_ERRORS

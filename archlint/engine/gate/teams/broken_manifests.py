@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 def without_broken_manifests(
     compared: EnvironmentResult, context: GateContext[Revision]
 ) -> tuple[Request, list[Source]] | None:
-    """Return the request and the manifests without those that neither side can read, or None if there are none.
+    """Return the request and the manifests without those that neither snapshot can read, or None if there are none.
 
     A run whose manifests are all broken has nothing else to say, so these stay.
     """
@@ -50,7 +50,7 @@ def without_broken_manifests(
 
 
 def _is_unread(manifest: DescribedSystem, *snapshots: RevisionSnapshot) -> bool:
-    """Return whether every side has the manifest, but none gets a complete system from it."""
+    """Return whether every snapshot has the manifest, but none gets a complete system from it."""
     for snapshot in snapshots:
         draft = snapshot.drafts.get(manifest.file)
         was_checked = manifest.name in snapshot.report.scope.codes_of

@@ -29,19 +29,19 @@ class CrossSystemReference:
         return f"{self.system}/{self.target}"
 
 
-def reference_of(error: ReportedFinding, side: RevisionSnapshot) -> CrossSystemReference | None:
+def reference_of(error: ReportedFinding, snapshot: RevisionSnapshot) -> CrossSystemReference | None:
     """Return the cross-system reference that a manifest error points at, or None if it points at anything else."""
-    version = side.system_snapshots.get(error.system)
-    if version is None or error.system not in side.report.scope.codes_of:
+    system_snapshot = snapshot.system_snapshots.get(error.system)
+    if system_snapshot is None or error.system not in snapshot.report.scope.codes_of:
         return None
     try:
-        value = value_at(version.data, resolve(parse_route(error.path), version.data, absent=True))
+        value = value_at(system_snapshot.data, resolve(parse_route(error.path), system_snapshot.data, absent=True))
     except FieldPathError:
         return None
     system, _, target = value.partition("/") if isinstance(value, str) else ("", "", "")
     return (
         CrossSystemReference(system, target)
-        if target and system != error.system and system in side.system_snapshots
+        if target and system != error.system and system in snapshot.system_snapshots
         else None
     )
 

@@ -31,7 +31,7 @@ def may_harm(edits: ClassifiedEdits, unread: UnreadSystem) -> bool:
     for pair in edits.pairs:
         changes = [edit for edit in edits.of(pair) if _matters_at_run_time(edit)]
         if unread.is_path:  # a whole file or folder is unread, so it may hold any system
-            is_harmful = bool(changes) or bool(_lost_parts(pair))
+            is_harmful = bool(changes) or bool(_lost_elements(pair))
         else:
             is_harmful = _alters_a_link(pair, changes, unread) or _takes_away(pair, changes, unread)
         if is_harmful:
@@ -99,29 +99,31 @@ def _route(element: Element) -> Route:
 
 
 def _takes_away(pair: SystemPair, changes: list[ClassifiedEdit], unread: UnreadSystem) -> bool:
-    """Return whether the change removes or renames a part that the system uses, or cuts what that part needs."""
+    """Return whether the change removes or renames an element that the system uses, or cuts what that element needs."""
     if pair.base is None or pair.base.system is None:
         return False
     components = pair.base.system.components
     used = [name for name in components if unread.uses is None or f"{pair.base_name}/{name}" in unread.uses]
-    if not _lost_parts(pair).isdisjoint(used):
+    if not _lost_elements(pair).isdisjoint(used):
         return True
-    needed = {pair.renamed(part.name) for name in used for part in needed_by(components[name])}
+    needed = {pair.renamed(component.name) for name in used for component in needed_by(components[name])}
     return any(_weakens_any(edit, needed) for edit in changes)
 
 
-def _lost_parts(pair: SystemPair) -> set[str]:
-    """Return the names of the components and topics that other systems can no longer reach under their old name."""
-    parts = (
-        part for part in pair.pairing.base_elements if (part.system, part.namespace) == (pair.base_name, COMPONENT)
+def _lost_elements(pair: SystemPair) -> set[str]:
+    """Return the names of the components and topics that other systems can no longer reach under their base name."""
+    elements = (
+        element
+        for element in pair.pairing.base_elements
+        if (element.system, element.namespace) == (pair.base_name, COMPONENT)
     )
-    return {part.name for part in parts if part not in pair.pairing.head_elements}
+    return {element.name for element in elements if element not in pair.pairing.head_elements}
 
 
 def _weakens_any(edit: ClassifiedEdit, components: Container[str]) -> bool:
     """Return whether the edit lowers the capacity of one of these components, or has any classified effect on it."""
-    part = element_at(edit.pair.name, edit.change.route)
-    if part is None or part.name not in components:
+    element = element_at(edit.pair.name, edit.change.route)
+    if element is None or element.name not in components:
         return False
     is_capacity_field = not _CAPACITY_FIELDS.isdisjoint(edit.owner.keys[:1])
     return edit.effect is not None or (is_capacity_field and any(map(_is_lowered, edit.change.leaves())))
