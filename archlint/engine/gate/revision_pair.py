@@ -83,12 +83,14 @@ class RevisionPair:
         self.matching_as_written: Final = self.match(self.base, self.head)
         # Both take the name of a system.
         self.causes: Final = cache(self.find_causes)
-        self.coverage: Final = cache(lambda name: CoverageDiff(self.matching.pair(name), context.file, context.changed))
+        self.coverage_diff: Final = cache(
+            lambda name: CoverageDiff(self.matching.pair(name), context.file, context.changed)
+        )
         self._analyses: dict[object, object] = {}
 
     def with_other_head(self, trial: RevisionSnapshot) -> RevisionPair:
         """Return the same base paired with `trial`, an edited copy of the head."""
-        edits = ClassifiedEdits(ElementPairing(self.base, trial), is_first=False)
+        edits = ClassifiedEdits(ElementPairing(self.base, trial), is_primary=False)
         return RevisionPair(self.context, edits, self.documented_base, self.base_with, self.head_with, EditedCopies())
 
     def analysis(self, analyse: Callable[[RevisionPair], _Analysis]) -> _Analysis:

@@ -40,7 +40,7 @@ def _is_newly_seen(edit: ChangedField, pair: SystemPair, change: RevisionPair) -
     address = pair.head_draft.addresses.get(str(head.path[1])) if head.path[1:] else None
     if address is not None and pair.revisions.is_imported(address):
         return True
-    coverage = change.coverage(pair.name)
+    coverage = change.coverage_diff(pair.name)
     if coverage.regained and coverage.follows_from_regained(Edit(*change.edit_list.line_of(edit), name="", before="")):
         return True
     return change.causes(pair.name).was_hidden(edit)

@@ -101,7 +101,7 @@ class RevertTrials:
             for reproduced in self._findings_like(finding, (field,))
         )
 
-    def has_risk_without(self, fields: Sequence[ChangedField], code: str, key: FindingKey) -> bool | None:
+    def has_finding_without(self, fields: Sequence[ChangedField], code: str, key: FindingKey) -> bool | None:
         """Return whether the check reports this finding key with these fields rolled back; None if not testable."""
         if not self._with_rollback_of(tuple(fields)):
             return None

@@ -33,7 +33,7 @@ def hiding_manifests(change: RevisionPair) -> set[str]:
 def _lost_parts(change: RevisionPair) -> Iterator[tuple[str, str, str, LostPart]]:
     """Yield the manifest, system, path and subject for each part of production that is no longer read."""
     for name, draft in change.head.drafts.items():
-        coverage = change.coverage(system_of(draft))
+        coverage = change.coverage_diff(system_of(draft))
         for entry in {entry.path: entry for entry in coverage.lost}.values():
             origin = _first_edit(change, _changed_file_in(entry.path, change.context.changed))
             part = LostPart(origin, entry.path, entry.reason, entry.advice, entry.is_rejected, tuple(coverage.vanished))

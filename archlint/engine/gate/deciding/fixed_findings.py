@@ -87,7 +87,7 @@ class FixedFindings:
         ):
             return False
         has_new_errors = len(report.source_errors) > len(self._change.base.report.source_errors)
-        return not (has_new_errors or self._change.coverage(system).sees_less)
+        return not (has_new_errors or self._change.coverage_diff(system).sees_less)
 
     def _may_follow_from_weakening(self, gone: ReportedFinding) -> bool:
         """Return whether a base finding may be gone only because the change weakens a safeguard."""
@@ -110,7 +110,7 @@ class FixedFindings:
         kept_routes = {(COMPONENT, name.partition("/")[0]) for name in components}
         fields_to_revert = [field for route, field in edits.fields.items() if route[:2] not in kept_routes]
         return bool(
-            fields_to_revert and edits.reverting.has_risk_without(fields_to_revert, gone.code, key_of(gone, pair))
+            fields_to_revert and edits.reverting.has_finding_without(fields_to_revert, gone.code, key_of(gone, pair))
         )
 
     def _is_gone_with_retired_work(self, gone: ReportedFinding) -> bool:

@@ -159,7 +159,7 @@ def _is_left_by_repair(finding: ReportedFinding, change: RevisionPair) -> bool:
         return not was_in_base and all(has_more_room(finding, other) for other in same_limit)
     # 2. An overloaded component gets more capacity, and now lacks only a margin.
     overloads = (base for base in base_findings if is_margin_of(finding, base) and not was_in_base)
-    if any(fixed.is_cleared(base) or change.matching.has_eased(base) for base in overloads):
+    if any(fixed.is_cleared(base) or change.matching.has_become_milder(base) for base in overloads):
         return True
     # 3. Adding a second instance turns an info finding into a warning.
     if was_in_base and any(
@@ -222,7 +222,7 @@ def _was_undecided(finding: ReportedFinding, change: RevisionPair) -> bool:
 
 def _follows_from_lost_part(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the finding appears only because a part of production is no longer read."""
-    coverage = change.coverage(finding.system)
+    coverage = change.coverage_diff(finding.system)
     is_about_the_change = finding.code in change.codes_of_changes
     if is_about_the_change:
         # An object only seems removed if its file has moved to a folder that isn't read.
@@ -232,7 +232,7 @@ def _follows_from_lost_part(finding: ReportedFinding, change: RevisionPair) -> b
 
 def _was_unread(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the finding comes only from values in a part that the base revision could not read."""
-    coverage = change.coverage(finding.system)
+    coverage = change.coverage_diff(finding.system)
     if not coverage.regained:
         return False
     from archlint.engine.gate.deciding.copied_parts import is_copied_in

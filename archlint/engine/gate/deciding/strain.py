@@ -50,7 +50,7 @@ class Strain:
         if not other_routes:
             return True
         key = key_of(base_finding, pair)
-        returns_if_reverted = self._edits.reverting.has_risk_without(suspects, base_finding.code, key)
+        returns_if_reverted = self._edits.reverting.has_finding_without(suspects, base_finding.code, key)
         # If no trial is possible, assume that only another edit of the same component can have fixed it.
         if returns_if_reverted is None:
             component_route = key.field[:2]

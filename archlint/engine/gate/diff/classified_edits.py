@@ -77,11 +77,11 @@ class ClassifiedEdit:
 class ClassifiedEdits:
     """The edits of all systems of a change. `declared` has those that manifests make, and `of` all of one system.
 
-    A manifest describes the primary environment, so its edits are only checked if `is_first` is set.
+    A manifest describes the primary environment, so its edits are only checked if `is_primary` is set.
     """
 
-    def __init__(self, pairing: ElementPairing, is_first: bool) -> None:
-        self._is_primary = is_first
+    def __init__(self, pairing: ElementPairing, is_primary: bool) -> None:
+        self._is_primary = is_primary
         self.pairing = pairing
         self.of = cache(self._classify_edits)
         self._diffs: dict[tuple[ElementPairing, str, str], list[ChangedField]] = {}
@@ -159,7 +159,7 @@ class ClassifiedEdits:
         # Some changes aren't listed as edits: a service that becomes a standby, a move, and a new order of calls.
         if pairing.standbys:
             return False
-        elements = pairing.former.items()
+        elements = pairing.base_element_of.items()
         has_moves = any(pairing.head_name(base.system) != head.system for head, base in elements)
         return not has_moves and not any(_has_reordered_calls(pairing, base, head) for head, base in elements)
 
@@ -211,7 +211,9 @@ class ClassifiedEdits:
         pairing = self.pairing
         successors = list(self.moved_work.all()) if self.moved_work else []
         services = (element for element, (_, path) in pairing.head_elements.items() if path[0] == "services")
-        adds_service = any(pairing.is_declared(element) and element not in pairing.former for element in services)
+        adds_service = any(
+            pairing.is_declared(element) and element not in pairing.base_element_of for element in services
+        )
         # A new service may be split off from an existing one, even if nothing is removed.
         if adds_service:
             from archlint.engine.gate.diff.peers import additions_unlike_peers

@@ -39,7 +39,7 @@ def changes_only_comments(path: str, revision: Revision) -> bool:
         return False
 
 
-def may_accept_findings(path: str, revision: Revision) -> bool:
+def may_suppress_findings(path: str, revision: Revision) -> bool:
     """Return whether a file may have a comment for archlint in one of the revisions."""
     return any(map(may_have_directives, _texts_of(path, revision)))
 

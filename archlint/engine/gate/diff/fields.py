@@ -99,7 +99,7 @@ def _location_of_item(items: FieldLocation | None, item: FieldValue | None) -> F
 def differences(pair: SystemPair) -> list[ChangedField]:
     """Return a system's edits, each at the outermost path that differs. An added or removed element is one edit."""
     walk = _SystemDiffer(pair)
-    return [*walk.sections(), *walk.parts(), *walk.removed_parts()]
+    return [*walk.sections(), *walk.elements(), *walk.removed_elements()]
 
 
 def differences_from(successor: Successor, pair: SystemPair) -> list[ChangedField]:
@@ -203,13 +203,13 @@ class _SystemDiffer:
                 # A renamed system is listed separately.
                 yield from (change for change in changes if change.route != ("system", "name"))
 
-    def parts(self) -> Iterator[ChangedField]:
+    def elements(self) -> Iterator[ChangedField]:
         """Yield each added element, and the edits inside the elements that both revisions have."""
         pairing = self._pairing
         for element, (snapshot, path) in pairing.head_elements.items():
             if snapshot is not self._head:
                 continue
-            former = pairing.former.get(element)
+            former = pairing.base_element_of.get(element)
             if former is None:
                 base_location = FieldLocation(self._base, path) if self._base else None
                 yield ChangedField(
@@ -221,7 +221,7 @@ class _SystemDiffer:
                 locations = FieldLocation(base.snapshot, base.path), FieldLocation(snapshot, path)
                 yield from self.compare_mappings(ChangedField(element.route, base, head, *locations), base, head)
 
-    def removed_parts(self) -> Iterator[ChangedField]:
+    def removed_elements(self) -> Iterator[ChangedField]:
         pairing = self._pairing
         for element, (snapshot, path) in pairing.base_elements.items():
             if snapshot is self._base and (head_element := pairing.head_element(element)) not in pairing.head_elements:

@@ -172,7 +172,7 @@ class EditList:
     def _paired_element_edits(self, pair: SystemPair) -> Iterator[ListedEdit]:
         """Yield an edit for each element that gets another name, manifest or section. A topic follows its broker."""
         pairing = self._pairing
-        for head, base in pairing.former.items():
+        for head, base in pairing.base_element_of.items():
             snapshot, path = pairing.head_elements[head]
             _, base_path = pairing.base_elements[base]
             has_moved = base.system != pair.base_name

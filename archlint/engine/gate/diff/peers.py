@@ -25,7 +25,7 @@ def additions_unlike_peers(pairing: ElementPairing) -> Iterator[Successor]:
     added = [
         (element.route, pairing.head_field(element))
         for element in pairing.head_elements
-        if element not in pairing.former
+        if element not in pairing.base_element_of
     ]
     added += [(link.route, link.field) for link in links.gained]
     for route, field in added:

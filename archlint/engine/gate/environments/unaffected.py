@@ -11,7 +11,7 @@ from collections.abc import Container, Mapping
 from functools import cache, cached_property
 
 from archlint.engine.findings.results import FileVerdict
-from archlint.engine.gate.diff.comments import changes_only_comments, is_edited, may_accept_findings
+from archlint.engine.gate.diff.comments import changes_only_comments, is_edited, may_suppress_findings
 from archlint.engine.gate.environments.pairing import charts_around
 from archlint.engine.gate.file_coverage.unused_files import with_folders
 from archlint.engine.gate.result import EnvironmentResult
@@ -75,7 +75,9 @@ class UnaffectedEnvironments:
         if _deployed_by(self._primary.base) != _deployed_by(self._primary.head):
             return set()
         return {
-            path for path in self._edited_files & self._read_by_primary if not may_accept_findings(path, self._revision)
+            path
+            for path in self._edited_files & self._read_by_primary
+            if not may_suppress_findings(path, self._revision)
         }
 
     def _may_have_hidden_effect(self, surveyed: Surveyed, primary: RevisionSnapshot) -> bool:

@@ -33,17 +33,17 @@ if TYPE_CHECKING:
 
 _KeyedFindings = list[tuple[FindingKey, ReportedFinding]]
 _IDENTITIES: tuple[Callable[[FindingKey], Hashable], ...] = (
-    lambda risk: risk,
+    lambda key: key,
     # The field is only where a finding stands: `replicas` becomes `replicas.min`.
-    lambda risk: (risk.system, risk.rule, risk.subject, risk.key),
+    lambda key: (key.system, key.rule, key.subject, key.key),
     # A zone or host gets another name, or a component moves from one to another.
     without_name_of_domain,
 )
 _PREFERENCES: tuple[Callable[[ReportedFinding, ReportedFinding], bool], ...] = (
-    lambda finding, before: finding.message == before.message and not is_worse_for_gate(finding, before),
-    lambda finding, before: finding.evidence == before.evidence and not is_worse_for_gate(finding, before),
-    lambda finding, before: not is_worse_for_gate(finding, before),
-    lambda finding, before: True,
+    lambda finding, base: finding.message == base.message and not is_worse_for_gate(finding, base),
+    lambda finding, base: finding.evidence == base.evidence and not is_worse_for_gate(finding, base),
+    lambda finding, base: not is_worse_for_gate(finding, base),
+    lambda finding, base: True,
 )
 """Among several findings with one key, match first those that are unchanged, and last those that got worse."""
 
@@ -255,7 +255,7 @@ class FindingMatches:
         """Return whether a base finding has gone over to a moved link, or to what replaces its component."""
         return id(base_finding) in self._moved
 
-    def has_eased(self, base_finding: ReportedFinding) -> bool:
+    def has_become_milder(self, base_finding: ReportedFinding) -> bool:
         """Return whether the head revision has the base finding with less exposure."""
         head_findings = self._head.report.with_subsumed
         return any(

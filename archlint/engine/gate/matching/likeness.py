@@ -37,7 +37,7 @@ class _RevisionElements:
     def __init__(
         self, elements: Located, unpaired: Iterable[ElementId], in_head: Callable[[ElementId], ElementId]
     ) -> None:
-        self.parts = elements
+        self.elements = elements
         self.unpaired = dict.fromkeys(unpaired)
         self.in_head = in_head
         self._field = cache(lambda element: field_at(*elements[element]))
@@ -50,7 +50,7 @@ class _RevisionElements:
 
     def kind(self, element: ElementId) -> Hashable:
         """Return what a renamed element must keep: its section, and for a datastore its technology."""
-        snapshot, path = self.parts[element]
+        snapshot, path = self.elements[element]
         if element.broker:
             return TOPICS
         section = path[0]
@@ -64,14 +64,14 @@ class _RevisionElements:
         if element.broker:
             facts["broker"] = self._label(element.broker)
         elif "technology" in facts:
-            snapshot, _ = self.parts[element]
+            snapshot, _ = self.elements[element]
             _, technology = snapshot.resolved_kind(element.name)  # so that aliases of a technology are equal
             facts["technology"] = technology or facts["technology"]
         return frozenset(facts.items())
 
     @cached_property
     def incoming(self) -> Callers:
-        return Callers(self.parts)
+        return Callers(self.elements)
 
     def call_facts(self, element: ElementId) -> frozenset[_Fact]:
         """Return the fields of the links to an element, by caller, except for the target and `required`."""
@@ -89,13 +89,13 @@ class _RevisionElements:
 
     def dependencies(self, element: ElementId) -> set[ElementId]:
         """Return the known elements that this one refers to, under their head names."""
-        return {self.in_head(target) for _, target in _references_of(self.parts, element) if target in self.parts}
+        return {self.in_head(target) for _, target in _references_of(self.elements, element) if target in self.elements}
 
     def section(self, element: ElementId) -> Hashable:
         """Return the manifest section that declares an element, such as `services`, or `topics` for a topic."""
         if element.broker:
             return TOPICS
-        _, path = self.parts[element]
+        _, path = self.elements[element]
         return path[0]
 
     def callers(self, element: ElementId) -> set[tuple[str, ElementId]]:
@@ -142,7 +142,7 @@ class _RevisionElements:
         if element in self.unpaired:
             return _UNPAIRED, self.kind(element)
         # A word such as `none` is no name, so it is the same in each system.
-        return self.in_head(element) if element in self.parts else element.name
+        return self.in_head(element) if element in self.elements else element.name
 
 
 class SimilarityMatcher:

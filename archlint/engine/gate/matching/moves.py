@@ -88,7 +88,7 @@ class Moves:
     def _follow_entries(self) -> None:
         """Follow each flow that now enters at another component."""
         pairing = self._pairing
-        for flow, base_flow in pairing.former.items():
+        for flow, base_flow in pairing.base_element_of.items():
             if flow.namespace == "flows":
                 base = _entry_of(pairing.base_field(base_flow))
                 head = _entry_of(pairing.head_field(flow))

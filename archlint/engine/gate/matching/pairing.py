@@ -87,7 +87,7 @@ class ElementPairing:
         return _located_elements(self.head_systems)
 
     @cached_property
-    def former(self) -> dict[ElementId, ElementId]:
+    def base_element_of(self) -> dict[ElementId, ElementId]:
         """Return the base element of each head element that has one."""
         pairs = ((self.head_element(base), base) for base in self.base_elements)
         return self.standbys | {head: base for head, base in pairs if head in self.head_elements}

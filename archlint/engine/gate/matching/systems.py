@@ -111,9 +111,9 @@ class SystemPair:
         if not component or self.base is None:
             return False
         name = component.partition("/")[0]
-        # Renames are only tracked for changed systems. There, `former` has each element of the base, under any name.
+        # Renames are only tracked for changed systems. There, the pairing has each element of the base under any name.
         if self._is_changed:
-            return ElementId(self.name, COMPONENT, name) not in self.pairing.former
+            return ElementId(self.name, COMPONENT, name) not in self.pairing.base_element_of
         return name not in self.base.kinds
 
     def kind_of(self, component: str) -> Kind | None:

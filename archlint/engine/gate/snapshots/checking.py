@@ -65,7 +65,7 @@ def check_revisions(
         # An ignore that seemed new has only moved with its renamed subject, so check again with it applied.
         head = _check_with_added_loads((head_request, list(head_sources)), joined, check_snapshot, admission.classify)
         pairing = ElementPairing(base, head)
-    edits = ClassifiedEdits(pairing, is_first=context.is_primary)
+    edits = ClassifiedEdits(pairing, is_primary=context.is_primary)
 
     # 4. The head shows which components and links are really new, so remove those from the documented base.
     added_components = documented_base.orphans - base.orphans - head.orphans

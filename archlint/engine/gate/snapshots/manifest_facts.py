@@ -42,7 +42,7 @@ class ManifestChanges:
         has_live = any(map(is_live, (*base, *head)))  # otherwise no manifest needs parsing
         base_by_file = _data_by_file(base) if has_live else {}
         head_by_file = _data_by_file(head) if has_live else {}
-        pairs = [(former_file(name, base_by_file, head_by_file), name) for name in head_by_file]
+        pairs = [(base_file_of(name, base_by_file, head_by_file), name) for name in head_by_file]
         paired = {base for base, _ in pairs}
         self._deleted_live_manifests = {
             name: data for name, data in base_by_file.items() if name not in paired and reads_files(data)
@@ -92,7 +92,7 @@ def _data_by_file(sources: Sequence[Source]) -> dict[str, Data]:
     return {source.name: data_of(source) for source in sources}
 
 
-def former_file(name: str, base: Mapping[str, Data], head: Mapping[str, Data]) -> str:
+def base_file_of(name: str, base: Mapping[str, Data], head: Mapping[str, Data]) -> str:
     """Return the base file name of a manifest, or "" if it is new.
 
     That is the file of the same system, or else of the same name, or else the only removed file if it is in the same

@@ -6,7 +6,7 @@ from collections.abc import Container, Mapping, Sequence
 from functools import cache, cached_property
 from typing import TYPE_CHECKING, Final
 
-from archlint.engine.gate.snapshots.manifest_facts import DraftedLink, former_file
+from archlint.engine.gate.snapshots.manifest_facts import DraftedLink, base_file_of
 from archlint.engine.gate.snapshots.system_snapshot import SystemSnapshot
 from archlint.engine.linting import load_catalogue
 from archlint.engine.reporting.building import system_name_in
@@ -171,7 +171,7 @@ class RevisionSnapshot:
         head_by_file = {name: draft.document.data or {} for name, draft in head.drafts.items()}
         names: dict[str, str] = {}
         for name, draft in head.drafts.items():
-            if base_draft := self.drafts.get(former_file(name, base_by_file, head_by_file)):
+            if base_draft := self.drafts.get(base_file_of(name, base_by_file, head_by_file)):
                 names[system_of(base_draft)] = system_of(draft)
         return names
 
