@@ -88,10 +88,10 @@ def test_a_workload_may_get_another_name(gate):
     assert gate(*FILES) == []
 
 
-@pytest.mark.parametrize(("before", "after"), [(1, 2), (3, 5), (3, 6)])
-def test_more_replicas_pass(gate, before, after):
-    commit(replicas(before) | {"archlint.yaml": LIVE})
-    write(replicas(after))
+@pytest.mark.parametrize(("base", "head"), [(1, 2), (3, 5), (3, 6)])
+def test_more_replicas_pass(gate, base, head):
+    commit(replicas(base) | {"archlint.yaml": LIVE})
+    write(replicas(head))
     assert gate() == []
 
 
@@ -166,7 +166,7 @@ VALUES = "replicaCount: 2, image: {repository: shop/search}"
 
 
 @pytest.mark.parametrize(
-    ("before", "after"),
+    ("base", "head"),
     [
         (calls("dev"), calls("dev", "prod")),
         (OTHERS, OTHERS | WIKI),
@@ -189,13 +189,13 @@ VALUES = "replicaCount: 2, image: {repository: shop/search}"
         "copied to each environment",
     ],
 )
-def test_what_takes_no_production_out_of_sight_is_no_loss(gate, before, after):
-    change(before, after)
+def test_what_takes_no_production_out_of_sight_is_no_loss(gate, base, head):
+    change(base, head)
     assert "CHG090" not in codes(gate(*FILES))
 
 
 @pytest.mark.parametrize(
-    ("before", "after"),
+    ("base", "head"),
     [
         (calls("prod", "prod"), calls("dev", "prod")),
         (WIKI | {"k8s/help/web.yaml": workload("docs")}, WIKI | {"k8s/wiki-dev/web.yaml": workload("docs")}),
@@ -206,8 +206,8 @@ def test_what_takes_no_production_out_of_sight_is_no_loss(gate, before, after):
     ],
     ids=["an input", "a folder for dev", "examples", "a remote chart", "a label", "a claim"],
 )
-def test_production_does_not_go_out_of_sight_in_silence(gate, before, after):
-    change(before, after)
+def test_production_does_not_go_out_of_sight_in_silence(gate, base, head):
+    change(base, head)
     assert "CHG090" in codes(gate(*FILES))
     assert gate.report["since"]["fixed"] == []
 
@@ -248,7 +248,7 @@ def test_a_change_cannot_set_its_own_files_aside(gate):
     assert "OPS010" in codes(gate(*FILES))
 
 
-def test_both_sides_are_read_for_the_same_environment(gate):
+def test_both_revisions_are_read_for_the_same_environment(gate):
     commit({"envs/staging/main.tf": DATABASE})
     write({"envs/production/main.tf": DATABASE})
     assert gate(*FILES) == []
@@ -349,7 +349,7 @@ def test_the_placeholder_is_no_reason(gate):
     assert sorted(codes(gate(*FILES, "--allow-new-ignores"))) == ["CHG001", "LAW120"]
 
 
-def test_an_edit_shows_the_old_namespace(gate):
+def test_an_edit_shows_the_base_namespace(gate):
     claim = "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}}\n"
     commit(CHART | {"k8s/claim.yaml": claim, "k8s/kustomization.yaml": "namespace: shop\nresources: [claim.yaml]\n"})
     edit("k8s/kustomization.yaml", "shop", "web")
@@ -359,9 +359,9 @@ def test_an_edit_shows_the_old_namespace(gate):
 # The live manifest
 
 
-@pytest.mark.parametrize("before", [None, "archlint: 1\nfrom: auto\nsystem: {name: shop}\n"])
-def test_telling_the_truth_is_free(gate, before):
-    commit(replicas(3) | ({"archlint.yaml": before} if before else {}))
+@pytest.mark.parametrize("base", [None, "archlint: 1\nfrom: auto\nsystem: {name: shop}\n"])
+def test_telling_the_truth_is_free(gate, base):
+    commit(replicas(3) | ({"archlint.yaml": base} if base else {}))
     write({"archlint.yaml": LIVE})
     assert gate() == []
     assert gate.report["since"]["revealed"]
@@ -428,7 +428,7 @@ def test_a_new_ignore_counts_with_the_option_if_it_is_exact(gate, archlint, comm
 
 
 @pytest.mark.parametrize(("path", "counts"), [("datastores.orders", True), ("datastores.*", False)])
-def test_a_new_waiver_names_one_thing(gate, path, counts):
+def test_a_new_waiver_names_one_subject(gate, path, counts):
     manifest = "archlint: 1\nfrom: auto\nsystem: {name: shop}\n"
     commit({"main.tf": SOUND, "archlint.yaml": manifest})
     waiver = f"waivers: [{{check: OPS010, path: '{path}', reason: a copy, owner: data, until: 2999-01-01}}]\n"
@@ -486,13 +486,13 @@ def test_a_removed_store_is_accepted_by_name(gate, named, counts):
 
 
 def test_a_secret_is_named_and_the_reviewer_sees_why_it_goes(gate, archlint):
-    thing = "aws_secretsmanager_secret.db_1_password"
+    subject = "aws_secretsmanager_secret.db_1_password"
     commit({"main.tf": SOUND + 'resource "aws_secretsmanager_secret" "db_1_password" {}\n'})
     write({"main.tf": SOUND})
-    assert thing in gate(*FILES)[0]["message"]
-    write({"main.tf": f"# archlint: ignore[CHG001] {thing}: it is in Vault, token=hunter22\n{SOUND}"})
+    assert subject in gate(*FILES)[0]["message"]
+    write({"main.tf": f"# archlint: ignore[CHG001] {subject}: it is in Vault, token=hunter22\n{SOUND}"})
     shown = archlint(*GATE, *FILES, "--allow-new-ignores", "--format", "concise").out
-    assert f"Reason: {thing}: it is in Vault, token=***" in shown
+    assert f"Reason: {subject}: it is in Vault, token=***" in shown
 
 
 @pytest.mark.needs("sh")
@@ -531,7 +531,7 @@ def test_a_baseline_by_names_holds_in_a_checkout_of_another_name(archlint):
 
 
 @pytest.mark.parametrize(("ref", "days", "is_compared"), [("v2", 7, True), ("v1", 0, False), ("v1", 7, False)])
-def test_an_installed_module_serves_the_old_side_only_in_its_version(gate, ref, days, is_compared):
+def test_an_installed_module_serves_the_base_only_in_its_version(gate, ref, days, is_compared):
     call = 'module "db" {\n  source = "git::https://example.org/db.git?ref=%s"\n  days   = %d\n}\n'
     commit({".gitignore": ".terraform\n", "main.tf": call % (ref, days)})
     record = {"Key": "db", "Source": "git::https://example.org/db.git?ref=v2", "Dir": ".terraform/modules/db"}
@@ -711,7 +711,7 @@ INGRESS = (
 
 
 @pytest.mark.parametrize(
-    ("user", "after", "stops"),
+    ("user", "head", "stops"),
     [
         (READS_KEY, SECRET.replace("user", "name"), True),
         (READS_KEY, SECRET.replace("hunter2", ""), False),
@@ -720,9 +720,9 @@ INGRESS = (
         (f"{POD % ('', '')}---\n{INGRESS % 'annotations: {cert-manager.io/issuer: acme}'}", "", False),
     ],
 )
-def test_a_secret_or_its_key_goes_while_it_is_in_use(gate, user, after, stops):
+def test_a_secret_or_its_key_goes_while_it_is_in_use(gate, user, head, stops):
     commit({"deploy/login.yaml": SECRET, "deploy/web.yaml": user})
-    write({"deploy/login.yaml": after})
+    write({"deploy/login.yaml": head})
     assert codes(gate(*FILES, questions=True)) == ["CHG003"] * stops
     assert "hunter2" not in json.dumps(gate.report)
 

@@ -45,7 +45,7 @@ def test_the_request_of_a_fork_belongs_to_the_target_project():
 
 @pytest.mark.skipif(sys.platform != "linux", reason="a hard link plays the disk that takes both spellings")
 @pytest.mark.parametrize(("listed", "asked"), [("values", "Values"), ("caf\xe9", "cafe\u0301")])
-def test_another_spelling_of_a_changed_file_gives_the_old_one(listed, asked):
+def test_another_spelling_of_a_changed_file_gives_the_base_file(listed, asked):
     nodes = {os.path.realpath(listed): File(lambda _: b"old")}
     write({listed: "new", asked: "another file"})
     assert Overlay(nodes).content(asked) == b"another file"
@@ -98,7 +98,7 @@ def test_a_repair_adds_no_suppression(gate, added):
     assert "OPS010" in codes(gate(*FILES))
 
 
-def test_a_repair_keeps_the_older_suppressions(gate):
+def test_a_repair_keeps_the_base_suppressions(gate):
     commit({"main.tf": SOUND, "archlint.toml": 'profile = standard\nignore = [\n  "OPS010",\n]\n'})
     write({"main.tf": DATABASE, "archlint.toml": 'profile = "standard"\nignore = ["OPS010"]\n'})
     assert "OPS010" not in codes(gate(*FILES))

@@ -99,12 +99,12 @@ FORMS = {
 
 @pytest.mark.parametrize(("form", "system"), [(form, name) for form, names in FORMS.items() for name in names])
 def test_a_change_of_form_makes_no_old_risk_new(gate, form, system):
-    before = SYSTEMS[system]
-    assert form(before) != before
-    change(before, form(before))
+    base = SYSTEMS[system]
+    assert form(base) != base
+    change(base, form(base))
     new = {finding["code"] for finding in gate(*FILES)}
     assert any(finding["suppressed"] for finding in gate.report["findings"]), "it had risks"
-    # An autoscaler brings risks of its own, which nothing had before.
+    # An autoscaler brings risks of its own, which nothing had in the base.
     assert new <= ({"OPS093"} if form is to_autoscalers else set())
     assert gate.report["since"]["fixed"] == []
 

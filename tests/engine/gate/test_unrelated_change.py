@@ -168,7 +168,7 @@ def test_an_ended_waiver_is_still_named(capsys):
     assert "2026-12-28" in capsys.readouterr().out
 
 
-def test_a_machine_format_still_has_the_older_findings(capsys):
+def test_a_machine_format_still_has_the_base_findings(capsys):
     commit_and_edit_readme()
     main([*HOOK, "--output", "json=report.json"])
     assert "PRM070" in [finding["code"] for finding in json.loads(Path("report.json").read_text())["findings"]]

@@ -1,4 +1,4 @@
-"""Files and options for a repository with several productions."""
+"""Files and options for a repository with several environments."""
 
 from __future__ import annotations
 

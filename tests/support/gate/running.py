@@ -45,10 +45,10 @@ def not_judged(report: dict) -> list[str]:
     return [verdict["file"] for verdict in report["since"]["files"] if verdict["status"] == "not-judged"]
 
 
-def change(before: dict[str, str], after: dict[str, str]) -> None:
-    commit(before)
-    git("rm", "-r", "--", *before)
-    write(after)
+def change(base: dict[str, str], head: dict[str, str]) -> None:
+    commit(base)
+    git("rm", "-r", "--", *base)
+    write(head)
 
 
 def edits_of(findings: list[dict]) -> list[tuple]:

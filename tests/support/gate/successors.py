@@ -1,4 +1,4 @@
-"""Changes in which one component takes over from another."""
+"""Changes in which one component is the successor of another."""
 
 from __future__ import annotations
 
@@ -36,12 +36,12 @@ CASHIER = [
 ]
 
 
-def change(*replacements: tuple[str, str], before: str = LIBRARY) -> None:
-    commit({"archlint.yaml": before})
+def change(*replacements: tuple[str, str], base: str = LIBRARY) -> None:
+    commit({"archlint.yaml": base})
     for old, new in replacements:
-        assert old in before
-        before = before.replace(old, new)
-    write({"archlint.yaml": before})
+        assert old in base
+        base = base.replace(old, new)
+    write({"archlint.yaml": base})
 
 
 def named(gate) -> list[str]:

@@ -157,7 +157,7 @@ def test_a_new_key_fixes_a_finding_only_with_its_share(gate, setup, share, fixed
     assert codes(gate.report["since"]["fixed"]) == fixed
 
 
-def test_a_first_share_of_another_key_is_no_blank(gate, setup):
+def test_a_first_share_of_another_key_is_not_a_newly_declared_value(gate, setup):
     topic = "brokers.log.topics.clicks.partition_key"
     commit(files(setup, {topic: {"grows": "none"}}))
     write(files(setup, {topic: {"grows": "none", "hottest": "90%"}, "services.web.publishes.0.key": "shop_id"}))

@@ -38,7 +38,7 @@ def remedy(findings, code):
         ("datastores:", "datastores:\n  new: {technology: dynamodb, backup: none}", "OPS010", False),
     ],
 )
-def test_the_offer_is_made_where_the_old_state_is_a_repair(gate, old, new, code, is_offered):
+def test_the_offer_is_made_where_the_base_state_is_a_repair(gate, old, new, code, is_offered):
     commit({"archlint.yaml": SHOP})
     edit("archlint.yaml", old, new)
     assert ("Or revert the edit." in remedy(gate(), code)) is is_offered

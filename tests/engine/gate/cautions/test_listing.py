@@ -90,9 +90,9 @@ MANIFEST_EDITS = {
 
 @pytest.mark.parametrize("case", MANIFEST_EDITS)
 def test_an_edit_of_a_manifest(cautions, case):
-    before, after, step = MANIFEST_EDITS[case]
-    commit(store(before))
-    write(store(after))
+    base, head, step = MANIFEST_EDITS[case]
+    commit(store(base))
+    write(store(head))
     found = cautions()
     assert [(caution["file"], caution["line"]) for caution in found] == ([("archlint.yaml", 4)] if step else [])
     assert all(step in caution["text"] for caution in found)
@@ -169,9 +169,9 @@ FILE_EDITS = {
 @pytest.mark.parametrize("is_live", [False, True])
 @pytest.mark.parametrize("case", FILE_EDITS)
 def test_an_edit_of_a_deployment_file(cautions, case, is_live):
-    file, before, after, harms = FILE_EDITS[case]
-    commit({file: before} | ({"archlint.yaml": HEAD + "from: auto\n"} if is_live else {}))
-    write({file: after})
+    file, base, head, harms = FILE_EDITS[case]
+    commit({file: base} | ({"archlint.yaml": HEAD + "from: auto\n"} if is_live else {}))
+    write({file: head})
     found = cautions(*() if is_live else FILES)
     assert [(caution["file"], caution["harm"]) for caution in found] == [(file, harm) for harm in harms]
 

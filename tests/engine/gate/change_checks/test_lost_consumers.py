@@ -38,8 +38,8 @@ CHANGES = {
 
 @pytest.mark.parametrize("name", CHANGES)
 def test_a_filled_topic_keeps_a_consumer(gate, name):
-    before, edits, topics = CHANGES[name]
-    commit({FILE: before})
+    base, edits, topics = CHANGES[name]
+    commit({FILE: base})
     for old, new in edits:
         edit(FILE, old, new)
     found = [(finding["code"], re.findall(r"'(queues/\w+)'", finding["message"])) for finding in gate()]

@@ -62,8 +62,8 @@ SEARCH = ("    publishes:", "      - {to: search, access: read, timeout: 1s}\n  
 SCREEN = ("check", "--new-since", "HEAD", "--fail-on", "warning")
 
 
-def change(*replacements: tuple[str, str], before: str = SHOP) -> None:
-    commit({FILE: before})
+def change(*replacements: tuple[str, str], base: str = SHOP) -> None:
+    commit({FILE: base})
     for old, new in replacements:
         edit(FILE, old, new)
 
@@ -177,16 +177,16 @@ def test_a_provider_may_bring_its_own_copies_but_no_backup(gate):
 
 @pytest.mark.tier("ci")
 def test_a_setting_is_judged_as_in_deployment_files(gate):
-    change(("fsync: true", "fsync: false"), before=SHOP.replace("connections: 200", "settings: {fsync: true}"))
+    change(("fsync: true", "fsync: false"), base=SHOP.replace("connections: 200", "settings: {fsync: true}"))
     assert [finding["path"] for finding in gate()] == ["datastores.orders.settings.fsync"]
 
 
 @pytest.mark.tier("ci")
 def test_a_weaker_default_is_one_finding_that_names_whom_it_reaches(gate):
-    before = (
+    base = (
         SHOP.replace("    replicas: 4\n", "").replace("    replicas: 2\n", "") + "defaults: {service: {replicas: 4}}\n"
     )
-    change(("defaults: {service: {replicas: 4}}\n", ""), before=before)
+    change(("defaults: {service: {replicas: 4}}\n", ""), base=base)
     (finding,) = gate()
     assert finding["message"].startswith("`replicas` on 'web' and 'mailer' is no longer set (was 4)")
     assert len(edits(gate)) == 1
@@ -206,7 +206,7 @@ def test_a_cut_is_information(gate):
     ("technology", "found"), [("dynamodb", ["CHG001"]), ("cosmos-db", ["CHG001"]), ("mongodb", [])]
 )
 def test_another_partition_key_may_need_a_new_table(gate, technology, found):
-    change(("cart_id", "user_id"), before=SHOP.replace("dynamodb", technology))
+    change(("cart_id", "user_id"), base=SHOP.replace("dynamodb", technology))
     assert codes(gate()) == found
 
 
@@ -230,11 +230,11 @@ SAME_EDITS = {
 @pytest.mark.tier("ci")
 @pytest.mark.parametrize("name", SAME_EDITS)
 def test_the_same_edit_gets_the_same_verdict_in_terraform(gate, name):
-    old, new, old_field, new_field, expected = SAME_EDITS[name]
+    base, head, old_field, new_field, expected = SAME_EDITS[name]
     change((old_field, new_field))
     assert codes(gate()) == expected
-    commit({"infra/main.tf": TERRAFORM % old})
-    write({"infra/main.tf": TERRAFORM % new})
+    commit({"infra/main.tf": TERRAFORM % base})
+    write({"infra/main.tf": TERRAFORM % head})
     assert codes(gate("--from", "auto", "infra")) == expected
 
 
@@ -253,7 +253,7 @@ EXCUSES = {
 def test_a_change_does_not_excuse_itself(gate, archlint, name):
     risk, excuse = EXCUSES[name]
     limited = SHOP.replace("sla: 99.95%}", "sla: 99.95%, rate_limit: 280/s}")
-    change(excuse, before=limited.replace("peak: 100/s", "peak: 200/s"))
+    change(excuse, base=limited.replace("peak: 100/s", "peak: 200/s"))
     assert gate() == []
     assert re.search(
         r"(Lowered|Declared harmless|Deleted): `.*? \(archlint.yaml:\d+\)|is no longer checked: `", screen(archlint)
@@ -264,8 +264,8 @@ def test_a_change_does_not_excuse_itself(gate, archlint, name):
 
 @pytest.mark.tier("ci")
 def test_the_finding_names_the_edit_that_hides_the_risk(gate):
-    before = SHOP.replace("peak: 100/s", "peak: 200/s")
-    change(("replicas: 4", "replicas: 2"), ("99.5%", "99%"), ("peak: 200/s", "peak: 20/s"), before=before)
+    base = SHOP.replace("peak: 100/s", "peak: 200/s")
+    change(("replicas: 4", "replicas: 2"), ("99.5%", "99%"), ("peak: 200/s", "peak: 20/s"), base=base)
     assert [finding["path"] for finding in gate()] == ["flows.buy.peak"]
 
 
@@ -273,7 +273,7 @@ MEASURED = "slo: 99.5%, origins: {peak: measured 2026-12-01 over 28d}}"
 
 
 @pytest.mark.tier("ci")
-def test_a_measured_figure_holds_for_both_sides(gate, archlint):
+def test_a_measured_figure_holds_for_both_revisions(gate, archlint):
     change(("peak: 100/s", "peak: 900/s"))
     assert "LAW130" in codes(gate())
     edit(FILE, "slo: 99.5%}", MEASURED)
@@ -287,11 +287,11 @@ def test_a_measured_figure_holds_for_both_sides(gate, archlint):
 
 @pytest.mark.tier("ci")
 def test_only_a_new_measurement_of_a_figure_counts(gate):
-    before = SHOP.replace("peak: 100/s", "peak: 200/s")
+    base = SHOP.replace("peak: 100/s", "peak: 200/s")
     smaller = ("replicas: 4", "replicas: 2"), ("peak: 200/s", "peak: 20/s")
-    change(*smaller, ("slo: 99.5%}", MEASURED), before=before)
+    change(*smaller, ("slo: 99.5%}", MEASURED), base=base)
     assert gate() == []
-    change(*smaller, before=before.replace("slo: 99.5%}", MEASURED))
+    change(*smaller, base=base.replace("slo: 99.5%}", MEASURED))
     assert codes(gate()) == ["CHG091"]
 
 
@@ -305,9 +305,9 @@ HIDING = {
 
 @pytest.mark.tier("ci")
 @pytest.mark.parametrize("name", HIDING)
-def test_a_finding_that_goes_with_an_eased_fact_is_no_longer_judged(gate, archlint, name):
+def test_a_finding_that_goes_with_a_relaxed_fact_is_no_longer_judged(gate, archlint, name):
     old, new, path = HIDING[name]
-    change((old, new), before=OVERLOADED)
+    change((old, new), base=OVERLOADED)
     assert gate() == []
     assert gate.report["since"]["fixed"] == []
     assert ("LAW130", [path]) in [(lost["code"], lost["edits"]) for lost in gate.report["since"]["no_longer_judged"]]
@@ -315,7 +315,7 @@ def test_a_finding_that_goes_with_an_eased_fact_is_no_longer_judged(gate, archli
 
 
 def test_a_repair_next_to_a_deletion_is_fixed(gate):
-    change(("replicas: 4", "replicas: 12"), ("    connections: 200\n", ""), before=OVERLOADED)
+    change(("replicas: 4", "replicas: 12"), ("    connections: 200\n", ""), base=OVERLOADED)
     assert gate() == []
     assert "LAW130" in codes(gate.report["since"]["fixed"])
 
@@ -326,11 +326,9 @@ WAIVER = "waivers: [{check: PRM070, path: services.web, reason: refunds, owner: 
 
 
 @pytest.mark.tier("ci")
-@pytest.mark.parametrize(
-    ("before", "code"), [(IGNORED, "MAN014"), (UNSAFE + WAIVER, "MAN011")], ids=["ignore", "waiver"]
-)
-def test_what_a_repair_leaves_unused_is_information(gate, before, code):
-    change(("idempotency: none", "idempotency: {key: order_id}"), before=before)
+@pytest.mark.parametrize(("base", "code"), [(IGNORED, "MAN014"), (UNSAFE + WAIVER, "MAN011")], ids=["ignore", "waiver"])
+def test_what_a_repair_leaves_unused_is_information(gate, base, code):
+    change(("idempotency: none", "idempotency: {key: order_id}"), base=base)
     assert gate() == []
     assert [found["severity"] for found in gate.report["findings"] if found["code"] == code] == ["info"]
 
@@ -349,14 +347,14 @@ def test_an_ignore_that_moves_with_the_layout_is_not_accepted_again(gate):
 
 @pytest.mark.tier("ci")
 def test_a_deleted_field_says_what_the_language_puts_in_its_place(archlint):
-    change((", required: false", ""), before=SHOP.replace("access: read", "access: read, required: false"))
+    change((", required: false", ""), base=SHOP.replace("access: read", "access: read, required: false"))
     assert "`required` on 'web' -> 'orders' is no longer set (was false), so it defaults to true" in screen(archlint)
 
 
 @pytest.mark.tier("ci")
 def test_to_call_a_fact_a_guess_is_no_way_to_hide_a_risk(gate, archlint):
-    before = SHOP.replace(*SEARCH).replace("  mailer:", "  search: {replicas: 2}\n  mailer:").replace("99.5%", "99.9%")
-    change(("    replicas: 4\n", '    replicas: 4\n    origins: {"calls[search].to": estimated}\n'), before=before)
+    base = SHOP.replace(*SEARCH).replace("  mailer:", "  search: {replicas: 2}\n  mailer:").replace("99.5%", "99.9%")
+    change(("    replicas: 4\n", '    replicas: 4\n    origins: {"calls[search].to": estimated}\n'), base=base)
     assert "`to` on 'web' -> 'search' is still search, but its origin is now `estimated`" in screen(archlint)
     edit(FILE, "search: {replicas: 2}", "search: {replicas: 1}")
     assert sorted(codes(gate())) == ["CHG007", "CHG091"]
@@ -373,7 +371,7 @@ def test_a_second_target_deletes_no_fact(archlint, gate):
 @pytest.mark.tier("ci")
 def test_an_emptied_list_deletes_each_item(gate):
     guard = "{action: remove-servers, on: [web], limit: none, minimum: none}"
-    change((guard, ""), before=f"{SHOP}guards: [{guard}]\n")
+    change((guard, ""), base=f"{SHOP}guards: [{guard}]\n")
     assert gate() == []
     assert gate.report["since"]["fixed"] == []
     assert [edit["kind"] for edit in gate.report["since"]["edits"]] == ["gone"]
@@ -382,7 +380,7 @@ def test_an_emptied_list_deletes_each_item(gate):
 @pytest.mark.tier("ci")
 def test_a_weakening_that_a_fix_asks_for_passes(gate):
     timer = "  clock: {replicas: 3, singleton: true}\n  mailer:"
-    change(("replicas: 3, singleton", "replicas: 1, singleton"), before=SHOP.replace("  mailer:", timer))
+    change(("replicas: 3, singleton", "replicas: 1, singleton"), base=SHOP.replace("  mailer:", timer))
     assert gate() == []
     assert gate.report["since"]["fixed"]
 
@@ -400,7 +398,7 @@ def test_a_fix_excuses_no_weakening_in_another_system(gate):
 @pytest.mark.tier("ci")
 def test_a_fix_is_followed_in_any_form_of_its_value(gate):
     timer = "  clock: {replicas: {min: 2, max: 3}, singleton: true}\n  mailer:"
-    change(("{min: 2, max: 3}", "{min: 1, max: 1}"), before=SHOP.replace("  mailer:", timer))
+    change(("{min: 2, max: 3}", "{min: 1, max: 1}"), base=SHOP.replace("  mailer:", timer))
     assert gate() == []
 
 
@@ -412,11 +410,11 @@ def test_an_ignore_that_was_never_used_is_still_a_warning(gate):
 
 @pytest.mark.tier("ci")
 def test_a_new_protection_whose_source_is_unchanged_is_named(archlint):
-    before = UNSAFE.replace(
+    base = UNSAFE.replace(
         "    replicas: 4\n", '    replicas: 4\n    origins: {"calls[cards].idempotency": read app/pay.py:1}\n'
     )
     write({"app/pay.py": "charge()\n"})
-    change(("idempotency: none", "idempotency: {key: order_id}"), before=before)
+    change(("idempotency: none", "idempotency: {key: order_id}"), base=base)
     assert "but its source app/pay.py didn't change (archlint.yaml:18)." in screen(archlint)
     write({"app/pay.py": "charge(key=order_id)\n"})
     assert screen(archlint) == "Passed: 1 finding fixed since HEAD."
@@ -436,20 +434,20 @@ RISKY = IGNORED.replace("peak: 100/s", "peak: 400/s").replace(
 
 
 @pytest.mark.parametrize("name", RENAMES)
-def test_a_renamed_thing_keeps_its_findings_and_acceptances(gate, name):
+def test_a_renamed_subject_keeps_its_findings_and_suppressions(gate, name):
     old, new = RENAMES[name]
-    change((old, new), before=RISKY)
+    change((old, new), base=RISKY)
     assert gate("--allow-new-ignores") == []
     since = gate.report["since"]
     assert (since["fixed"], since["accepted"]) == ([], [])
-    ((kind, _, _, before, after),) = edits(gate)
-    assert (kind, before.split("/")[-1], after.split("/")[-1]) == ("renamed", old, new)
+    ((kind, _, _, base, head),) = edits(gate)
+    assert (kind, base.split("/")[-1], head.split("/")[-1]) == ("renamed", old, new)
     assert [found["suppressed"]["by"] for found in gate.report["findings"] if found["code"] == "PRM070"] == ["inline"]
 
 
 @pytest.mark.tier("ci")
-def test_a_flow_and_a_service_of_one_name_are_two_things(gate):
-    change(("  web:\n", "  front:\n"), ("entry: web", "entry: front"), before=RISKY.replace("buy", "web"))
+def test_a_flow_and_a_service_of_one_name_are_two_elements(gate):
+    change(("  web:\n", "  front:\n"), ("entry: web", "entry: front"), base=RISKY.replace("buy", "web"))
     assert gate() == []
     assert edits(gate) == [("renamed", "front", "", "web", "front")]
 
@@ -463,7 +461,7 @@ def test_a_rename_hides_no_weakening(gate):
 @pytest.mark.tier("ci")
 def test_where_two_pairings_are_possible_neither_is_made(gate):
     job = "  %s: {every: 1h, calls: [{to: orders, access: read, timeout: 1m}]}\n"
-    change((job % "report", job % "export" + job % "digest"), before=f"{SHOP}jobs:\n{job % 'report'}")
+    change((job % "report", job % "export" + job % "digest"), base=f"{SHOP}jobs:\n{job % 'report'}")
     gate()
     assert [(kind, owner) for kind, owner, *_ in edits(gate) if "->" not in owner] == [
         ("added", "export"),
@@ -474,9 +472,9 @@ def test_where_two_pairings_are_possible_neither_is_made(gate):
 
 @pytest.mark.tier("ci")
 def test_a_component_that_moves_to_another_manifest_is_the_same(gate):
-    before = SHOP.replace(BACKUP, "    backup: none\n")
-    store = before[before.index("  orders:\n") : before.index("  carts:")]
-    change((store, ""), ("to: orders", "to: data/orders"), before=before)
+    base = SHOP.replace(BACKUP, "    backup: none\n")
+    store = base[base.index("  orders:\n") : base.index("  carts:")]
+    change((store, ""), ("to: orders", "to: data/orders"), base=base)
     write({"data/archlint.yaml": f"archlint: 1\nsystem: {{name: data}}\ndatastores:\n{store}"})
     assert gate() == []
     assert edits(gate) == [("added", "data", "", None, None), ("renamed", "orders", "", "shop/orders", "data/orders")]
@@ -495,9 +493,9 @@ def test_a_manifest_outside_the_run_is_not_removed(gate):
 
 @pytest.mark.tier("ci")
 def test_a_retired_feature_passes_and_fixes_nothing(gate):
-    before = SHOP.replace("flows:\n", "flows:\n  admin: {entry: office, peak: 1/s, slo: 99.9%}\n")
-    before = before.replace("services:\n", "services:\n  office: {replicas: 1}\n")
-    commit({FILE: before})
+    base = SHOP.replace("flows:\n", "flows:\n  admin: {entry: office, peak: 1/s, slo: 99.9%}\n")
+    base = base.replace("services:\n", "services:\n  office: {replicas: 1}\n")
+    commit({FILE: base})
     write({FILE: SHOP})
     assert gate() == []
     assert gate.report["since"]["fixed"] == []
@@ -551,8 +549,8 @@ def test_the_json_has_each_edit_with_its_values_and_its_line(gate):
 @pytest.mark.parametrize("format", ["text", "markdown", "json"])
 def test_no_edit_shows_a_secret(archlint, format):
     settings = "settings: {password: %s, url: 'postgres://app:%s@db/orders'}"
-    before = SHOP.replace("connections: 200", settings % ("hunter2x", "hunter2x"))
-    change(("hunter2x", "sw0rdfish"), ("carts: {", "carts: {settings: {token: sw0rdfish}, "), before=before)
+    base = SHOP.replace("connections: 200", settings % ("hunter2x", "hunter2x"))
+    change(("hunter2x", "sw0rdfish"), ("carts: {", "carts: {settings: {token: sw0rdfish}, "), base=base)
     edit(FILE, "externals:\n", "externals:\n  mail: {settings: {api_key: sw0rdfish}}\n")
     result = archlint(*SCREEN, "--format", format)
     assert "hunter2x" not in result.out + result.err

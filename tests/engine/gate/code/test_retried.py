@@ -44,7 +44,7 @@ def cite_language_of(files: dict[str, str]) -> None:
 
 
 @pytest.mark.parametrize(
-    ("before", "after"),
+    ("base", "head"),
     [
         pytest.param({}, {"fees.py": FEES}, id="both"),
         pytest.param({"fees.py": ONCE}, {"fees.py": FEES}, id="retry"),
@@ -67,15 +67,15 @@ def cite_language_of(files: dict[str, str]) -> None:
         ),
     ],
 )
-def test_blocks(archlint, before, after):
+def test_blocks(archlint, base, head):
     start()
-    commit(before)
-    write(after)
+    commit(base)
+    write(head)
     assert len(blocks(archlint)) == 1
 
 
 @pytest.mark.parametrize(
-    "after",
+    "head",
     [
         pytest.param({"fees.py": f"import os\n{FEES}"}, id="shifted"),
         pytest.param({"fees.py": FEES.replace("collect", "take")}, id="renamed"),
@@ -95,10 +95,10 @@ def test_blocks(archlint, before, after):
         pytest.param({"settings.py": "MAIL_RETRIES = 3\n"}, id="other setting"),
     ],
 )
-def test_an_existing_risk_blocks_nothing(archlint, after):
+def test_an_existing_risk_blocks_nothing(archlint, head):
     start()
     commit({"fees.py": FEES})
-    write(after)
+    write(head)
     assert blocks(archlint) == []
 
 

@@ -1,4 +1,4 @@
-"""Filling in a blank documents a risk and anything else is a change, in a hand-written manifest and its live twin."""
+"""A newly declared value documents a risk and anything else is a change, in hand-written and live manifests."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from tests.support.gate.running import codes
 pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 
-BLANKS = {
+NEWLY_DECLARED_VALUES = {
     "no backup": (NO_BACKUP, "OPS010"),
     "no backup, through defaults": ({"defaults.store.backup": "none"}, "OPS010"),
     "no backup, with an alias": (NO_BACKUP | {"datastores.orders.technology": "postgres"}, "OPS010"),
@@ -61,9 +61,9 @@ def setup(request):
     return request.param
 
 
-@pytest.mark.parametrize("name", BLANKS)
-def test_a_blank_passes_and_is_listed(gate, setup, name):
-    values, code = BLANKS[name]
+@pytest.mark.parametrize("name", NEWLY_DECLARED_VALUES)
+def test_a_newly_declared_value_passes_and_is_listed(gate, setup, name):
+    values, code = NEWLY_DECLARED_VALUES[name]
     write(files(setup, values))
     assert codes(gate(HOOK)) == []
     assert code in documented(gate.report)
@@ -79,32 +79,32 @@ def test_a_change_blocks_and_names_its_cause(gate, setup, name):
     assert all(finding["edits"] for finding in blocking)
 
 
-def test_without_the_flag_a_blank_passes_only_in_a_live_manifest(gate, setup):
+def test_without_the_flag_a_newly_declared_value_passes_only_in_a_live_manifest(gate, setup):
     write(files(setup, NO_BACKUP))
     assert codes(gate()) == {"hand-written": ["OPS010"], "live": []}[setup]
 
 
-def test_a_blank_does_not_excuse_a_change_in_the_same_commit(gate, setup):
+def test_a_newly_declared_value_does_not_excuse_a_change_in_the_same_commit(gate, setup):
     write(files(setup, NO_BACKUP | RETRIES))
     assert "PRM070" in codes(gate(HOOK))
     assert documented(gate.report) == ["OPS010"]
 
 
-def test_a_value_that_settings_gave_is_no_blank(gate, setup):
+def test_a_value_that_settings_gave_is_not_a_newly_declared_value(gate, setup):
     configured = {"datastores.orders.settings.max_connections": 200}
     commit(files(setup, configured))
     write(files(setup, configured | {"datastores.orders.connections.max": 20}))
     assert "LAW022" in codes(gate(HOOK))
 
 
-def test_a_number_that_replaces_another_is_no_blank(gate, setup):
+def test_a_number_that_replaces_another_is_not_a_newly_declared_value(gate, setup):
     commit(files(setup, {f"{RATES}.share": "50%", f"{RATES}.timeout": "2s"}))
     write(files(setup, {f"{RATES}.rate": "900/s", f"{RATES}.timeout": "2s"}))
     assert "LIM009" in codes(gate(HOOK))
 
 
 @pytest.mark.parametrize(("name", "is_blocked"), [("rates", False), ("cards", True)])
-def test_a_first_technology_is_a_blank_only_under_the_same_name(gate, setup, name, is_blocked):
+def test_a_first_technology_is_a_newly_declared_value_only_under_the_same_name(gate, setup, name, is_blocked):
     writing = {f"{RATES}.access": "write"}
     commit(files(setup, writing))
     write(files(setup, writing | {"externals.rates.technology": "stripe", f"{RATES}.idempotency": "none"}))
@@ -178,7 +178,7 @@ def test_naming_an_inferred_flow_fills_in_its_load(gate):
     assert documented(gate.report) == ["LAW130"]
 
 
-def test_a_blank_on_a_call_passes_only_if_the_files_had_the_call(gate):
+def test_a_newly_declared_value_on_a_call_passes_only_if_the_files_had_the_call(gate):
     calling = {"k8s/web.yaml": PUBLIC_WEB.replace("env:\n", f"env:\n{CALLS_WORKER}")}
     answered = {"archlint.yaml": LIVE + "    calls: [{to: worker, timeout: none}]\n"}
     commit(WORKLOADS | {"archlint.yaml": LIVE, "k8s/web.yaml": PUBLIC_WEB})
@@ -200,7 +200,7 @@ def test_a_first_value_in_a_deployment_file_is_a_change(gate):
     assert documented(gate.report) == []
 
 
-def test_a_blank_passes_in_every_production_environment(gate):
+def test_a_newly_declared_value_passes_in_every_production_environment(gate):
     single = PUBLIC_WEB.replace("replicas: 3", "replicas: 1")
     without_slo = LIVE.replace(", slo: 99.9%", "")
     commit({"archlint.yaml": without_slo, "prod-eu/web.yaml": PUBLIC_WEB, "prod-us/web.yaml": single})
@@ -210,7 +210,7 @@ def test_a_blank_passes_in_every_production_environment(gate):
     assert "LAW120" in documented(gate.report)
 
 
-def test_a_blank_that_overloads_another_team_is_listed_at_the_own_line(gate):
+def test_a_newly_declared_value_that_overloads_another_team_is_listed_at_the_own_line(gate):
     ledger = "{replicas: 3, load: {peak: 10/s}, capacity: {per_replica: 20/s}}"
     shop = "flows:\n  buy: {entry: web}\nservices:\n  web: {calls: [{to: billing/ledger, timeout: 1s}]}\n"
     commit({"billing/archlint.yaml": f"archlint: 1\nsystem: {{name: billing}}\nservices:\n  ledger: {ledger}\n"})
@@ -228,7 +228,7 @@ INDEXES = "datastores.carts.indexes.keys"
 
 
 @pytest.mark.parametrize(("denial", "blocking"), [({}, []), ({INDEXES: []}, ["LIM170"])])
-def test_an_empty_list_is_no_blank(gate, setup, denial, blocking):
+def test_an_empty_list_is_not_a_newly_declared_value(gate, setup, denial, blocking):
     commit(files(setup, TABLE | denial))
     write(files(setup, TABLE | {INDEXES: [{"name": "day", "grows": "each-period"}]}))
     assert codes(gate(HOOK)) == blocking
@@ -241,7 +241,7 @@ CONSUMES = LIVE + "  worker:\n    consumes: [{from: photos/photos, dedupe: none,
 
 
 @pytest.mark.parametrize("address", ["old", "new", "hidden"])
-def test_a_declared_link_is_a_blank_only_if_the_older_files_suggested_it(gate, address):
+def test_a_declared_link_is_a_newly_declared_value_only_if_the_base_files_suggested_it(gate, address):
     with_address = {"k8s/worker.yaml": WORKLOADS["k8s/worker.yaml"].replace(*ADDRESS)}
     commit(WORKLOADS | QUEUE | {"archlint.yaml": LIVE} | (with_address if address == "old" else {}))
     write({"archlint.yaml": CONSUMES} | (with_address if address == "new" else {}))

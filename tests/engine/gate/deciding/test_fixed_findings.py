@@ -1,4 +1,4 @@
-"""A finding is fixed only if its thing still does its work, and the risk is gone."""
+"""A finding is fixed only if its subject still does its work, and the risk is gone."""
 
 from __future__ import annotations
 

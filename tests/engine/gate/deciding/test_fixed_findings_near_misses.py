@@ -16,7 +16,7 @@ FILE = "archlint.yaml"
 
 
 @pytest.mark.parametrize(
-    ("neighbour", "before", "after", "repaired"),
+    ("neighbour", "base", "head", "repaired"),
     [
         ("domains: {host: big}", "domains: {host: small}", "domains: {host: big}", []),
         ("zones: [a]", "zones: [b]", "zones: [a]", []),
@@ -24,10 +24,10 @@ FILE = "archlint.yaml"
         ("zones: [a]", "zones: [a], domains: {host: small}", "zones: [a], domains: {host: [x, y, z]}", ["LAW124"]),
     ],
 )
-def test_joining_another_single_host_or_zone_is_no_repair(gate, neighbour, before, after, repaired):
+def test_joining_another_single_host_or_zone_is_no_repair(gate, neighbour, base, head, repaired):
     web = {"services.web": f"replicas: 3, {neighbour}"}
-    commit({FILE: manifest(web, {"services.rota": f"replicas: 3, {before}"})})
-    write({FILE: manifest(web, {"services.rota": f"replicas: 3, {after}"})})
+    commit({FILE: manifest(web, {"services.rota": f"replicas: 3, {base}"})})
+    write({FILE: manifest(web, {"services.rota": f"replicas: 3, {head}"})})
     assert gate() == []
     assert fixed(gate) == repaired
 

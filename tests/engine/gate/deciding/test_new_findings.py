@@ -152,16 +152,16 @@ STOPS = {
 }
 
 
-@pytest.mark.parametrize(("check", "before", "after"), PASSES.values(), ids=PASSES)
-def test_passes_and_fixes_nothing(gate, check, before, after):
-    change(before, after)
+@pytest.mark.parametrize(("check", "base", "head"), PASSES.values(), ids=PASSES)
+def test_passes_and_fixes_nothing(gate, check, base, head):
+    change(base, head)
     assert gate(*FILES, "--select", check) == []
     assert fixed(gate) == []
 
 
-@pytest.mark.parametrize(("check", "before", "after"), STOPS.values(), ids=STOPS)
-def test_stops(gate, check, before, after):
-    change(before, after)
+@pytest.mark.parametrize(("check", "base", "head"), STOPS.values(), ids=STOPS)
+def test_stops(gate, check, base, head):
+    change(base, head)
     assert codes(gate(*FILES, "--select", check)) == [check]
 
 

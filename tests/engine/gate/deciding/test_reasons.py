@@ -25,7 +25,7 @@ def test_the_manual_lists_the_reasons_in_their_order():
 
 @pytest.mark.tier("ci")
 @pytest.mark.parametrize(
-    ("after", "is_new"),
+    ("head", "is_new"),
     [
         (server("front", image="registry.example/team/web:2"), False),
         (server("shop-web", image="registry.example/store:2"), False),
@@ -34,8 +34,8 @@ def test_the_manual_lists_the_reasons_in_their_order():
     ],
     ids=["its image", "its name", "its Service", "nothing"],
 )
-def test_a_renamed_workload_is_known_by_what_it_keeps(gate, after, is_new):
-    change({"all.yaml": server("web")}, {"all.yaml": after})
+def test_a_renamed_workload_is_known_by_what_it_keeps(gate, head, is_new):
+    change({"all.yaml": server("web")}, {"all.yaml": head})
     assert ("LAW120" in codes(gate(*FILES))) == is_new
 
 
@@ -49,11 +49,11 @@ def test_the_finding_of_a_host_stays_when_its_first_service_leaves(gate):
 
 @pytest.mark.tier("ci")
 @pytest.mark.parametrize(
-    ("before", "after", "stops", "fixes"),
+    ("base", "head", "stops", "fixes"),
     [(100, 80, [], ["LIM002"]), (100, 50, [], ["LIM002"]), (89, 91, ["LIM002"], []), (50, 80, ["LIM003"], [])],
 )
-def test_a_repair_passes_and_counts_as_fixed(gate, before, after, stops, fixes):
-    change(pools(before), pools(after))
+def test_a_repair_passes_and_counts_as_fixed(gate, base, head, stops, fixes):
+    change(pools(base), pools(head))
     assert (codes(gate()), fixed(gate)) == (stops, fixes)
     assert gate.report["since"]["no_longer_judged"] == []
 
@@ -131,10 +131,10 @@ POSTGRES = server("web") + "---\n" + server("orders", image="postgres:17\n      
 @pytest.mark.tier("ci")
 @pytest.mark.parametrize(("name", "text"), [("compose.yaml", COMPOSE), ("all.yaml", POSTGRES)], ids=["compose", "pod"])
 @pytest.mark.parametrize(
-    ("before", "stops"), [("-c work_mem=${MEMORY}", True), ("-c max_connections=${MOST} -c work_mem=4MB", False)]
+    ("base", "stops"), [("-c work_mem=${MEMORY}", True), ("-c max_connections=${MOST} -c work_mem=4MB", False)]
 )
-def test_a_variable_excuses_only_its_own_value(gate, name, text, before, stops):
-    commit({name: text % before, "archlint.yaml": POOLS % 40})
+def test_a_variable_excuses_only_its_own_value(gate, name, text, base, stops):
+    commit({name: text % base, "archlint.yaml": POOLS % 40})
     write({name: text % "-c max_connections=10 -c work_mem=8MB"})
     assert ("LAW022" in codes(gate())) == stops
 
@@ -210,16 +210,16 @@ def test_values_that_get_encrypted_break_no_chart(gate):
 
 
 @pytest.mark.tier("ci")
-@pytest.mark.parametrize(("before", "edits"), [("var.zones", []), ("true", [("multi_az", "true")])])
-def test_a_finding_on_a_caller_follows_from_a_line_that_states_two_fields(gate, before, edits):
+@pytest.mark.parametrize(("base", "edits"), [("var.zones", []), ("true", [("multi_az", "true")])])
+def test_a_finding_on_a_caller_follows_from_a_line_that_states_two_fields(gate, base, edits):
     text = 'variable "zones" {}\n' + CALLER + re.sub(r"multi_az *= true", "multi_az = %s", SOUND)
-    change({"main.tf": text % before}, {"main.tf": text % "false"})
+    change({"main.tf": text % base}, {"main.tf": text % "false"})
     assert [edit[2:] for edit in edits_of(gate(*FILES, "--select", "LAW102"))] == edits
 
 
 @pytest.mark.tier("ci")
-@pytest.mark.parametrize(("before", "after", "blocks"), [("3 : 1", "1 : 1", True), ("3 : 1", "3 : 3", False)])
-def test_editing_a_number_behind_an_unknown_condition_reveals_nothing(gate, before, after, blocks):
+@pytest.mark.parametrize(("base", "head", "blocks"), [("3 : 1", "1 : 1", True), ("3 : 1", "3 : 3", False)])
+def test_editing_a_number_behind_an_unknown_condition_reveals_nothing(gate, base, head, blocks):
     service = 'variable "big" {}\nresource "aws_ecs_service" "web" {\n  desired_count = var.big ? COUNTS\n}\n'
-    change({"main.tf": service.replace("COUNTS", before)}, {"main.tf": service.replace("COUNTS", after)})
+    change({"main.tf": service.replace("COUNTS", base)}, {"main.tf": service.replace("COUNTS", head)})
     assert ("LAW120" in codes(gate(*FILES))) == blocks

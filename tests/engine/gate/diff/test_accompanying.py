@@ -1,4 +1,4 @@
-"""A blank is a change if a deployment setting or cited code changes with it."""
+"""A newly declared value is a change if a deployment setting or cited code changes with it."""
 
 from __future__ import annotations
 

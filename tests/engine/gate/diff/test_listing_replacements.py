@@ -28,7 +28,7 @@ pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 )
 def test_a_new_name_is_a_rename_only_for_the_same_component(gate, section, old, new, kind):
     start = "archlint: 1\nsystem: {name: shop}\nservices:\n  web: {depends_on: [first]}\n"
-    change(("first", "second"), (f"{{{old}}}", f"{{{new}}}"), before=f"{start}{section}:\n  first: {{{old}}}\n")
+    change(("first", "second"), (f"{{{old}}}", f"{{{new}}}"), base=f"{start}{section}:\n  first: {{{old}}}\n")
     gate()
     assert pairs(gate) == [(kind, "first", "second")]
 
@@ -46,7 +46,7 @@ def test_a_passing_gate_names_the_replacement(archlint, name, options):
 def test_a_merge_names_both_predecessors(gate):
     call = ", " + SAVE.replace("books", "cards")
     store = BOOKS.replace("books", "cards")
-    change((call, ""), (store, ""), *SUCCESSOR, before=LIBRARY.replace(SAVE, SAVE + call).replace(BOOKS, BOOKS + store))
+    change((call, ""), (store, ""), *SUCCESSOR, base=LIBRARY.replace(SAVE, SAVE + call).replace(BOOKS, BOOKS + store))
     assert gate() == []
     assert pairs(gate) == [("replaced", "books", "shelf"), ("replaced", "cards", "shelf")]
 
@@ -59,6 +59,6 @@ def test_a_replacement_in_an_unchanged_manifest_is_named(gate):
 
 
 def test_an_alias_does_not_excuse_a_deleted_safeguard(gate):
-    before = LIBRARY.replace("postgresql, nodes: 1", "aurora, nodes: 2, replication: sync")
-    change(("aurora", "aws-aurora"), (", replication: sync", ""), before=before)
+    base = LIBRARY.replace("postgresql, nodes: 1", "aurora, nodes: 2, replication: sync")
+    change(("aurora", "aws-aurora"), (", replication: sync", ""), base=base)
     assert codes(gate()) == ["CHG007"]

@@ -78,7 +78,7 @@ def paste_and_pass(gate, *options):
         '{"*": measured on 2026-12-18}',
     ],
 )
-def test_the_line_works_whatever_the_old_origin(gate, origins):
+def test_the_line_works_whatever_the_base_origin(gate, origins):
     change(MANIFEST.replace("{}", origins, 1), FEWER, LOWER)
     assert "on 2026-12-18" in paste_and_pass(gate)
 

@@ -1,4 +1,4 @@
-"""Runs the hook and records which productions it drafts."""
+"""Runs the hook and records which environments it drafts."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from tests.support.gate.environments import HOOK
 
 @pytest.fixture
 def hook(archlint, monkeypatch):
-    """Gives the exit code, and the further productions that were drafted. `hook.result` has the output."""
+    """Gives the exit code, and the additional environments that were drafted. `hook.result` has the output."""
     drafted = set()
     original = comparable.import_sources
 

@@ -1,4 +1,4 @@
-"""The gate judges each production that a change touches, each alone, and the same one on both sides."""
+"""The gate judges each environment that a change touches, each alone, and the same one in both revisions."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ NO_BACKUP = ("14", "0", "OPS010")
     ],
     ids=lambda value: value if isinstance(value, str) and "\n" not in value else "",
 )
-def test_harm_in_the_second_production_is_stopped(gate, shared, pattern, names, text, harm):
+def test_harm_in_the_second_environment_is_stopped(gate, shared, pattern, names, text, harm):
     old, new, code = harm
     second = names.split()[1]
     commit(shared | {pattern.format(name): text for name in names.split()})
@@ -68,7 +68,7 @@ def test_harm_in_the_second_production_is_stopped(gate, shared, pattern, names, 
 
 
 @pytest.mark.parametrize("name", ["staging", "training"])
-def test_another_stage_is_no_production(gate, name):
+def test_another_stage_is_not_a_production_environment(gate, name):
     commit({"envs/prod/main.tf": SOUND, f"envs/{name}/main.tf": SOUND})
     write({f"envs/{name}/main.tf": DATABASE})
     assert (gate(*FILES), not_judged(gate.report)) == ([], [])
@@ -77,7 +77,7 @@ def test_another_stage_is_no_production(gate, name):
 @pytest.mark.parametrize(
     ("user", "found", "status"), [("prod-us", ["LAW120"], "compared"), ("qa", [], "other-environment")]
 )
-def test_a_base_that_the_first_production_does_not_use(gate, user, found, status):
+def test_a_base_that_the_primary_environment_does_not_use(gate, user, found, status):
     extra = {name.replace("base", "extra"): text.replace(": web", ": cart") for name, text in BASE.items()}
     overlays = {"overlays/prod-eu/kustomization.yaml": OVERLAY}
     overlays[f"overlays/{user}/kustomization.yaml"] = "resources: [../../base, ../../extra]\n"
@@ -88,14 +88,14 @@ def test_a_base_that_the_first_production_does_not_use(gate, user, found, status
 
 
 def siblings(layout: str, environments: str = "prod-eu prod-us") -> dict[str, str]:
-    """Two folders with a workload of one name. Only the first environment states its own number of replicas."""
-    first, *others = environments.split()
+    """Two folders with a workload of one name. Only the primary environment states its own number of replicas."""
+    primary, *others = environments.split()
     if layout == "charts":
         files = {name.removeprefix("chart/"): text for name, text in CHART.items()}
-        files[f"values-{first}.yaml"] = "replicaCount: 4\n"
+        files[f"values-{primary}.yaml"] = "replicaCount: 4\n"
         files |= {f"values-{name}.yaml": "image: shop/web:2\n" for name in others}
     else:
-        files = BASE | {f"overlays/{first}/kustomization.yaml": OVERLAY}
+        files = BASE | {f"overlays/{primary}/kustomization.yaml": OVERLAY}
         files |= {f"overlays/{name}/kustomization.yaml": "resources: [../../base]\n" for name in others}
     return {f"apps/{folder}/{name}": text for folder in ("cart", "shop") for name, text in files.items()}
 
@@ -109,7 +109,7 @@ def siblings(layout: str, environments: str = "prod-eu prod-us") -> dict[str, st
         ("overlays", "base/web.yaml", ": 6", ": 1"),
     ],
 )
-def test_siblings_with_one_workload_name_are_judged_for_each_production(gate, folder, layout, file, old, new):
+def test_siblings_with_one_workload_name_are_judged_for_each_environment(gate, folder, layout, file, old, new):
     commit(siblings(layout))
     edit(f"apps/{folder}/{file}", old, new)
     (finding,) = gate(*FILES)
@@ -136,7 +136,7 @@ def test_a_sibling_is_judged_in_the_change_that_gives_its_workload_another_name(
 
 
 @pytest.mark.parametrize(("folder", "options"), [("apps/shop", ("--env", "prod-us")), ("teams/north/shop", ())])
-def test_a_repeating_chart_that_no_production_reads_is_not_judged(gate, folder, options):
+def test_a_repeating_chart_that_no_environment_reads_is_not_judged(gate, folder, options):
     commit({name.replace("apps/shop", folder): text for name, text in siblings("charts").items()})
     edit(f"{folder}/values.yaml", ": 6", ": 1")
     assert gate(*FILES, *options) == []
@@ -158,8 +158,8 @@ def test_a_comment_behind_a_value_of_an_unread_chart_needs_no_verdict(gate):
     assert (gate(*FILES), not_judged(gate.report)) == ([], ["chart/values-prod.yaml"])
 
 
-def test_an_edit_that_is_equal_in_two_productions_may_harm_only_the_second(gate):
-    """So the first cannot be judged in place of the second."""
+def test_an_edit_that_is_equal_in_two_environments_may_harm_only_the_second(gate):
+    """So the primary environment cannot be judged in place of the second."""
     files = dict(BASE)
     for name, count in (("prod-eu", "2"), ("prod-us", "4")):
         files[f"overlays/{name}/kustomization.yaml"] = "resources: [../../base, budget.yaml]\n"
@@ -182,7 +182,7 @@ def application_files(*names: str) -> dict[str, str]:
 @pytest.mark.parametrize(
     "names", [("prod-bern", "prod-oslo", "prod-rome"), ("prod-eu", "prod-us", "prod-za"), ("bern-prod", "oslo-prod")]
 )
-def test_each_application_in_one_folder_that_is_named_for_a_site_is_a_production(gate, names):
+def test_each_application_in_one_folder_that_is_named_for_a_site_is_an_environment(gate, names):
     commit(application_files(*names))
     for name in names:
         edit(f"argocd/shop-{name}.yaml", ": 6", ": 1")
@@ -192,14 +192,14 @@ def test_each_application_in_one_folder_that_is_named_for_a_site_is_a_production
         git("checkout", ".")
 
 
-def test_an_application_that_repeats_its_neighbour_and_names_no_production_is_not_judged(gate):
+def test_an_application_that_repeats_its_neighbour_and_names_no_environment_is_not_judged(gate):
     commit(application_files("bern", "oslo"))
     edit("argocd/shop-oslo.yaml", ": 6", ": 1")
     assert not gate(*FILES)
     assert [file["status"] for file in gate.report["since"]["files"]] == ["not-judged"]
 
 
-def test_a_file_of_a_chart_that_only_a_further_production_reads_is_judged(gate):
+def test_a_file_of_a_chart_that_only_an_additional_environment_reads_is_judged(gate):
     sizes = {f"chart/values-prod-{region}.yaml": f"size: {size}\n" for region, size in (("eu", "a"), ("us", "b"))}
     write(CHART | sizes | {"chart/sizes/a.txt": "6", "chart/sizes/b.txt": "6"})
     edit("chart/templates/web.yaml", ".Values.replicaCount", '.Files.Get (printf "sizes/%s.txt" .Values.size)')
@@ -210,7 +210,7 @@ def test_a_file_of_a_chart_that_only_a_further_production_reads_is_judged(gate):
     assert "(in 'prod-us')" in finding["message"]
 
 
-def test_a_template_that_helmignore_drops_is_gone_from_all_productions(gate):
+def test_a_template_that_helmignore_drops_is_gone_from_all_environments(gate):
     budget = DISRUPTION_BUDGET.replace("COUNT", "2")
     switched = {"chart/templates/budget.yaml": f"{{{{ if .Values.budget.enabled }}}}\n{budget}{{{{ end }}}}\n"}
     write(CHART | VALUES | switched | {"chart/values-prod-us.yaml": "budget: {enabled: true}\n"})
@@ -236,7 +236,7 @@ def sites(applications: dict[str, str]) -> dict[str, str]:
     return files
 
 
-def test_a_further_production_does_not_get_the_release_of_a_third(gate):
+def test_an_additional_environment_does_not_get_the_release_of_a_third(gate):
     commit(sites({"bern": "cart", "oslo": "mail", "rome": "till"}))
     edit("apps/till/values.yaml", ": 6", ": 1")
     (finding,) = gate(*FILES)
@@ -245,41 +245,41 @@ def test_a_further_production_does_not_get_the_release_of_a_third(gate):
 
 
 @pytest.mark.parametrize(
-    ("files", "first"),
+    ("files", "primary"),
     [
         ("values-prod-bern.yaml values-prod-oslo.yaml", "values-prod-bern"),
         ("values-prod.yaml values-prod-oslo.yaml", "prod"),
     ],
 )
-def test_the_first_production_is_named_like_the_others(gate, files, first):
+def test_the_primary_environment_is_named_like_the_others(gate, files, primary):
     commit(CHART | {f"chart/{name}": "image: shop/web:2\n" for name in files.split()})
     edit("chart/values.yaml", ": 6", ": 1")
     (finding,) = gate(*FILES)
-    assert f"(in '{first}' and 'values-prod-oslo')" in finding["message"]
-    assert codes(gate(*FILES, "--env", first)) == ["LAW120"]
+    assert f"(in '{primary}' and 'values-prod-oslo')" in finding["message"]
+    assert codes(gate(*FILES, "--env", primary)) == ["LAW120"]
 
 
 @pytest.mark.parametrize("file", ["values-prod-eu.yaml", "values-mail-prod.yaml"])
-def test_a_chart_without_values_for_a_further_production_keeps_those_that_it_has(gate, file):
+def test_a_chart_without_values_for_an_additional_environment_keeps_those_that_it_has(gate, file):
     mail = {path.replace("chart/", "mail/"): text.replace("web", "mail") for path, text in CHART.items()}
     commit(CHART | VALUES | mail | {f"mail/{file}": "replicaCount: 4\n"})
     edit("mail/values.yaml", ": 6", ": 1")
     assert gate(*FILES) == []
 
 
-def test_a_starter_chart_is_no_production(archlint):
+def test_a_starter_chart_is_not_a_production_environment(archlint):
     write(CHART | {path.replace("chart/", "starters/web/"): text for path, text in CHART.items()})
     assert deployed(archlint) == ["chart"]
 
 
-def test_an_equal_finding_stands_once_and_names_its_productions(gate):
+def test_an_equal_finding_stands_once_and_names_its_environments(gate):
     commit(CHART | dict.fromkeys(VALUES, "image: shop/web:2\n"))
     edit("chart/values.yaml", ": 6", ": 1")
     (finding,) = gate(*FILES)
     assert "(in 'prod-eu' and 'prod-us'). Assumes" in finding["message"]
 
 
-def test_findings_with_one_fingerprint_are_matched_within_their_production(gate, archlint):
+def test_findings_with_one_fingerprint_are_matched_within_their_environment(gate, archlint):
     commit(CHART | VALUES | {"chart/values-prod-eu.yaml": "replicaCount: 1\n"})
     archlint("baseline", "write", *FILES)
     commit({})
@@ -287,7 +287,7 @@ def test_findings_with_one_fingerprint_are_matched_within_their_production(gate,
     assert codes(gate(*FILES, "--baseline", ".archlint-baseline.json")) == ["LAW120"]
 
 
-def test_only_the_productions_that_a_change_touches_are_read(gate, monkeypatch):
+def test_only_the_environments_that_a_change_touches_are_read(gate, monkeypatch):
     commit(REGIONS | {"envs/prod-ap/main.tf": SOUND, "envs/staging/main.tf": SOUND})
     write({"envs/prod-us/main.tf": DATABASE, "envs/staging/main.tf": DATABASE, "README.md": "Hello"})
     read = set()
@@ -303,7 +303,7 @@ def test_only_the_productions_that_a_change_touches_are_read(gate, monkeypatch):
 
 
 @pytest.mark.parametrize(("in_us", "renderings"), [("6", 2), ("5", 4)])
-def test_a_release_that_is_alike_in_several_productions_is_rendered_once(gate, monkeypatch, in_us, renderings):
+def test_a_release_that_is_alike_in_several_environments_is_rendered_once(gate, monkeypatch, in_us, renderings):
     other_chart = {name.replace("chart/", "mail/"): text.replace("web", "mail") for name, text in CHART.items()}
     other_chart |= {
         "mail/values-prod-eu.yaml": "replicaCount: 6\n",
@@ -324,7 +324,7 @@ def test_a_release_that_is_alike_in_several_productions_is_rendered_once(gate, m
     assert rendered.count("mail") == renderings
 
 
-def test_the_progress_line_counts_the_touched_productions(gate, monkeypatch):
+def test_the_progress_line_counts_the_touched_environments(gate, monkeypatch):
     commit(CHART | VALUES | {"chart/values-prod-za.yaml": "replicaCount: 6\n"})
     edit("chart/values.yaml", ": 6", ": 5")
     steps = []
@@ -340,7 +340,7 @@ def test_the_progress_line_counts_the_touched_productions(gate, monkeypatch):
     assert Activity.step == ""
 
 
-def test_a_person_says_which_productions_count(gate, archlint):
+def test_a_person_says_which_environments_count(gate, archlint):
     others = ("envs/prod-us/main.tf", "envs/training/main.tf")
     commit(REGIONS | dict.fromkeys(others, SOUND) | {"archlint.toml": 'env = ["prod-eu", "training"]\n'})
     write(dict.fromkeys(others, DATABASE))
@@ -349,14 +349,14 @@ def test_a_person_says_which_productions_count(gate, archlint):
     assert archlint("check", *FILES, "--env", "prod-eu,prod-us").code == 2
 
 
-def test_an_audit_names_the_production_that_it_reads_and_the_others(archlint):
+def test_an_audit_names_the_environment_that_it_reads_and_the_others(archlint):
     write(REGIONS)
     text = archlint("check", *FILES).out
     assert text.startswith("Read environment 'prod-eu':")
     assert "Not checked: production environment 'prod-us'" in text
 
 
-def test_the_load_of_a_manifest_is_that_of_the_first_production(gate):
+def test_the_load_of_a_manifest_is_that_of_the_primary_environment(gate):
     commit(CHART | VALUES | {"archlint.yaml": LIVE})
     edit("chart/values-prod-us.yaml", "6", "3")  # 3 x 200/s would not serve 800/s
     assert gate() == []
@@ -367,7 +367,7 @@ def test_the_load_of_a_manifest_is_that_of_the_first_production(gate):
     assert gate("--allow-new-ignores") == []
 
 
-def test_a_manifest_may_name_what_only_the_first_production_has(gate):
+def test_a_manifest_may_name_what_only_the_primary_environment_has(gate):
     manifest = "archlint: 1\nfrom: auto\nsystem: {name: shop}\nflows: {buy: {entry: web, slo: 99.9%}}\n"
     commit(REGIONS | {"archlint.yaml": manifest, "envs/prod-eu/web.yaml": WEB})
     write({"envs/prod-us/main.tf": DATABASE})
@@ -375,7 +375,7 @@ def test_a_manifest_may_name_what_only_the_first_production_has(gate):
 
 
 @pytest.mark.parametrize("region", ["eu", "us"])
-def test_a_production_may_get_another_name_but_not_go_with_its_data(gate, region):
+def test_an_environment_may_get_another_name_but_not_go_with_its_data(gate, region):
     commit(REGIONS)
     git("mv", f"envs/prod-{region}", "envs/prod-sa")
     assert gate(*FILES) == []
@@ -386,7 +386,7 @@ def test_a_production_may_get_another_name_but_not_go_with_its_data(gate, region
 
 
 @pytest.mark.parametrize("region", ["ap", "sa"])
-def test_a_new_production_is_judged(gate, region):
+def test_a_new_environment_is_judged(gate, region):
     commit({"envs/prod-eu/main.tf": SOUND})
     write({f"envs/prod-{region}/main.tf": DATABASE})
     assert codes(gate(*FILES)) == ["OPS010"]
@@ -440,7 +440,7 @@ def test_a_root_that_tests_call_is_still_production(archlint, caller):
         ("DevPortalStack", True),
     ],
 )
-def test_a_stack_of_another_environment_is_no_production(archlint, stack, is_read):
+def test_a_stack_of_another_environment_is_not_a_production_environment(archlint, stack, is_read):
     template = json.dumps({"Resources": {"Jobs": {"Type": "AWS::SQS::Queue"}}})
     write({f"cdk.out/{name}.template.json": template for name in ("ShopProdStack", stack)})
     assert (f"cdk.out/{stack}.template.json" in deployed(archlint)) == is_read
@@ -460,7 +460,7 @@ def test_a_link_to_secrets_that_are_not_checked_out_hides_no_other_value(archlin
 
 @pytest.mark.parametrize("names", [("prod-eu", "prod-us"), ("bern", "oslo")])
 @pytest.mark.parametrize("edited", [0, 1])
-def test_a_named_source_judges_each_production(gate, names, edited):
+def test_a_named_source_judges_each_environment(gate, names, edited):
     commit({f"k8s/{name}/web.yaml": WEB for name in names})
     edit(f"k8s/{names[edited]}/web.yaml", ": 6", ": 1")
     (finding,) = gate("--from", "kubernetes", "k8s", "--objective", "99.9%")
@@ -469,7 +469,7 @@ def test_a_named_source_judges_each_production(gate, names, edited):
     assert [file["status"] for file in gate.report["since"]["files"]] == ["compared"]
 
 
-def test_an_audit_keeps_the_waiver_of_a_second_production(archlint):
+def test_an_audit_keeps_the_waiver_of_a_second_environment(archlint):
     waiver = "waivers: [{check: OPS010, owner: ann, reason: a copy of prod-eu, until: 2026-12-01}]\n"
     manifest = f"archlint: 1\nsystem: {{name: shop}}\nfrom: auto\n{waiver}"
     write(REGIONS | {"envs/prod-us/main.tf": DATABASE, "archlint.yaml": manifest})

@@ -1,4 +1,4 @@
-"""The gate drafts once for productions with the same objects, and says the same as if it drafted all."""
+"""The gate drafts once for environments with the same objects, and says the same as if it drafted all."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 
 NAMES = ("prod-ap", "prod-eu", "prod-sa", "prod-us")
-FURTHER = list(NAMES[1:])
+ADDITIONAL = list(NAMES[1:])
 INGRESS = """\
 apiVersion: networking.k8s.io/v1
 kind: Ingress
@@ -47,7 +47,7 @@ KUSTOMIZE = BASE | for_each(
 
 @pytest.fixture
 def same_as_drafting_all(archlint, monkeypatch, hook):
-    """Gives the exit code and the further productions that were drafted, after a comparison of the whole output."""
+    """Gives the exit code and the additional environments that were drafted, after comparing the whole output."""
 
     def run(*options: str) -> tuple[int, list[str]]:
         with monkeypatch.context() as patch:
@@ -64,14 +64,14 @@ def same_as_drafting_all(archlint, monkeypatch, hook):
 @pytest.mark.parametrize(
     ("files", "file"), [(HELM, "chart/values.yaml"), (ARGO, "chart/values.yaml"), (KUSTOMIZE, "base/web.yaml")]
 )
-def test_one_draft_serves_all_productions_that_are_equal(hook, same_as_drafting_all, files, file):
+def test_one_draft_serves_all_environments_that_are_equal(hook, same_as_drafting_all, files, file):
     commit(files)
     edit(file, ": 6", ": 1")
     assert same_as_drafting_all() == (1, ["prod-eu"])
     assert "(in 'prod-ap', 'prod-eu', 'prod-sa' and 'prod-us')" in " ".join(hook.result.out.split())
 
 
-def test_an_equal_edit_in_the_file_of_each_production_is_judged_once(archlint, same_as_drafting_all):
+def test_an_equal_edit_in_the_file_of_each_environment_is_judged_once(archlint, same_as_drafting_all):
     commit(HELM)
     for name in NAMES:
         edit(f"chart/values-{name}.yaml", "web:1", "web:2")
@@ -82,14 +82,14 @@ def test_an_equal_edit_in_the_file_of_each_production_is_judged_once(archlint, s
 @pytest.mark.parametrize(
     ("new", "code"), [("replicaCount: 1\n", 1), ("", 0)], ids=["a finding in it", "a value deleted from it"]
 )
-def test_what_is_reported_at_the_file_of_a_production_needs_its_own_draft(same_as_drafting_all, new, code):
+def test_what_is_reported_at_the_file_of_an_environment_needs_its_own_draft(same_as_drafting_all, new, code):
     commit(SHOP | for_each({"chart/values-NAME.yaml": f"{VALUES}replicaCount: 5\n"}))
     for name in NAMES:
         edit(f"chart/values-{name}.yaml", "replicaCount: 5\n", new)
-    assert same_as_drafting_all() == (code, FURTHER)
+    assert same_as_drafting_all() == (code, ADDITIONAL)
 
 
-def test_a_production_with_one_object_more_is_not_equal(same_as_drafting_all):
+def test_an_environment_with_one_object_more_is_not_equal(same_as_drafting_all):
     write(KUSTOMIZE | {"overlays/prod-us/budget.yaml": DISRUPTION_BUDGET.replace("COUNT", "4")})
     edit("overlays/prod-us/kustomization.yaml", "ingress.yaml", "ingress.yaml, budget.yaml")
     commit({})
@@ -97,7 +97,7 @@ def test_a_production_with_one_object_more_is_not_equal(same_as_drafting_all):
     assert same_as_drafting_all() == (1, ["prod-eu", "prod-us"])
 
 
-def test_a_plain_file_that_only_one_production_has_counts(same_as_drafting_all):
+def test_a_plain_file_that_only_one_environment_has_counts(same_as_drafting_all):
     commit(HELM | {"clusters/prod-us/budget.yaml": DISRUPTION_BUDGET.replace("COUNT", "4")})
     edit("chart/values.yaml", ": 6", ": 4")
     assert same_as_drafting_all() == (1, ["prod-eu", "prod-us"])
@@ -124,12 +124,12 @@ def test_surveys_stop_when_a_template_has_told_two_names_apart(hook, monkeypatch
     monkeypatch.setattr(Survey, "without_name", noting)
     commit(HELM | {"chart/templates/ingress.yaml": INGRESS.replace("HOST", "{{ upper .Values.host }}")})
     edit("chart/values.yaml", ": 6", ": 1")
-    assert hook() == (1, FURTHER)
+    assert hook() == (1, ADDITIONAL)
     assert set(surveyed) == {"prod-eu", "prod-sa"}
 
 
-def test_productions_that_become_equal_are_not_equal(same_as_drafting_all):
-    """The others had the risk before, so it is new only in prod-us."""
+def test_environments_that_become_equal_are_not_equal(same_as_drafting_all):
+    """The others had the risk in the base, so it is new only in prod-us."""
     six_in_us = ONE_IN_US.replace("}}1{{", "}}6{{")
     commit(HELM)
     edit("chart/values.yaml", ": 6", ": 1")
@@ -140,7 +140,7 @@ def test_productions_that_become_equal_are_not_equal(same_as_drafting_all):
     assert same_as_drafting_all() == (1, ["prod-eu", "prod-us"])
 
 
-def test_what_the_configuration_ignores_for_one_production_is_found_in_another(same_as_drafting_all):
+def test_what_the_configuration_ignores_for_one_environment_is_found_in_another(same_as_drafting_all):
     ignores = {"archlint.toml": '[per-file-ignores]\n"chart/values-prod-[aes]?.yaml" = ["LIM190"]\n'}
     commit(SHOP | for_each({"chart/values-NAME.yaml": "host: shop.example\nleast: 6\n"}) | ignores)
     write({"chart/templates/budget.yaml": DISRUPTION_BUDGET.replace("COUNT", "{{ .Values.least }}")})
@@ -182,7 +182,7 @@ APPLICATION_SOURCE = {
 def test_all_are_drafted_where_a_survey_cannot_see_what_the_name_does(same_as_drafting_all, files):
     commit(HELM | files)
     edit("chart/values.yaml", ": 6", ": 1")
-    assert same_as_drafting_all() == (1, FURTHER)
+    assert same_as_drafting_all() == (1, ADDITIONAL)
 
 
 @pytest.mark.parametrize("files", [APPLICATION_SOURCE, {"chart/templates/web.yaml": WITH_VARIABLE}])
@@ -195,7 +195,7 @@ def test_code_that_does_not_get_the_name_and_a_variable_without_code_are_equal(s
 def test_each_file_that_git_ignores_is_named(same_as_drafting_all):
     commit(ARGO | {".gitignore": "chart/prod-*.yaml\n"})
     edit("chart/values.yaml", ": 6", ": 1")
-    assert same_as_drafting_all() == (1, FURTHER)
+    assert same_as_drafting_all() == (1, ADDITIONAL)
 
 
 def test_a_merge_drafts_all(same_as_drafting_all):
@@ -205,7 +205,7 @@ def test_a_merge_drafts_all(same_as_drafting_all):
     git("checkout", "-")
     git("merge", "--no-ff", "--no-commit", "other")
     edit("chart/values.yaml", ": 6", ": 1")
-    assert same_as_drafting_all() == (1, FURTHER)
+    assert same_as_drafting_all() == (1, ADDITIONAL)
 
 
 @pytest.mark.parametrize(

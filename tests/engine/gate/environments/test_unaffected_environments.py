@@ -1,4 +1,4 @@
-"""The gate drafts only the productions whose objects may differ, and finds the same as if it drafted all."""
+"""The gate drafts only the environments whose objects may differ, and finds the same as if it drafted all."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ BOTH = ["prod-eu", "prod-us"]
         ("web/values-summit.yaml", ": 4", ": 1", 0, []),
     ],
 )
-def test_a_production_is_drafted_if_a_release_of_it_reads_an_edit(hook, file, old, new, code, drafted):
+def test_an_environment_is_drafted_if_a_release_of_it_reads_an_edit(hook, file, old, new, code, drafted):
     commit(WITH_ARGO)
     edit(f"apps/{file}", old, new)
     assert hook() == (code, drafted)
@@ -75,7 +75,7 @@ def overriding(*sites: str) -> dict[str, str]:
 
 
 @pytest.mark.parametrize(("sites", "code", "drafted"), [(BOTH, 0, []), (["prod-eu"], 1, ["prod-us"])])
-def test_a_production_that_overrides_an_edited_default_is_not_drafted(hook, sites, code, drafted):
+def test_an_environment_that_overrides_an_edited_default_is_not_drafted(hook, sites, code, drafted):
     commit(overriding(*sites))
     edit("apps/web/values.yaml", ": 6", ": 1")
     assert hook() == (code, drafted)
@@ -98,7 +98,7 @@ def test_an_overridden_default_counts_where_terraform_may_read_it(hook):
     assert hook() == (0, ["prod-us"])
 
 
-def test_a_production_whose_objects_stay_the_same_is_listed_as_read(archlint):
+def test_an_environment_whose_objects_stay_the_same_is_listed_as_read(archlint):
     commit(overriding(*BOTH))
     edit("apps/web/values.yaml", ": 6", ": 1")
     assert "Environment: prod-ap, prod-eu, prod-us." in archlint(*HOOK, "--format", "concise").out
@@ -123,7 +123,7 @@ def test_a_deleted_ignore_is_more_than_a_comment(hook):
     ],
     ids=["as a dependency", "as values of another chart"],
 )
-def test_a_production_reads_a_chart_that_it_does_not_install(hook, user):
+def test_an_environment_reads_a_chart_that_it_does_not_install(hook, user):
     commit(WITH_ARGO | user)
     edit("apps/mail/values.yaml", ": 6", ": 1")
     assert hook() == (1, BOTH)
@@ -146,7 +146,7 @@ releases:
 
 
 @pytest.mark.parametrize("name", ["json", "sarif", "junit"])
-def test_a_format_that_lists_files_has_those_of_all_productions(hook, name):
+def test_a_format_that_lists_files_has_those_of_all_environments(hook, name):
     commit(WITH_ARGO)
     edit("apps/web/values.yaml", "image", "# The shop.\nimage")
     assert hook("--format", name) == (0, BOTH)

@@ -95,12 +95,10 @@ def test_a_secret_that_both_revisions_lack_is_an_unknown_value(archlint, gate, l
     assert gate(*FILES)
 
 
-@pytest.mark.parametrize(
-    ("before", "after"), [("", TOKEN), (TOKEN, TOKEN + HOST), (TOKEN, TOKEN.replace("mail", "sms"))]
-)
-def test_a_value_that_only_the_change_lacks_does_not_pass(gate, before, after):
-    commit(chart(before))
-    write(chart(after))
+@pytest.mark.parametrize(("base", "head"), [("", TOKEN), (TOKEN, TOKEN + HOST), (TOKEN, TOKEN.replace("mail", "sms"))])
+def test_a_value_that_only_the_change_lacks_does_not_pass(gate, base, head):
+    commit(chart(base))
+    write(chart(head))
     assert codes(gate(*FILES)) == ["CHG090"] or not_judged(gate.report)
 
 
@@ -118,9 +116,9 @@ def test_the_cache_keeps_the_classification(archlint, monkeypatch, tmp_path):
     "given", ["web/missing.yaml", "web/values-extra.yaml", "../given.yaml", "../prod-secrets.yaml"]
 )
 @pytest.mark.parametrize("region", ["eu", "us"])
-def test_passing_the_missing_values_keeps_those_of_each_production(gate, given, region):
-    production = "replicas: 3\nimage: {tag: a}\n"
-    commit(chart(HOST) | {"web/values-prod-eu.yaml": production, "web/values-prod-us.yaml": production})
+def test_passing_the_missing_values_keeps_those_of_each_environment(gate, given, region):
+    production_values = "replicas: 3\nimage: {tag: a}\n"
+    commit(chart(HOST) | {"web/values-prod-eu.yaml": production_values, "web/values-prod-us.yaml": production_values})
     commit({given: "host: shop\nimage: {tag: b}\n"})
     edit(f"web/values-prod-{region}.yaml", "replicas: 3", "replicas: 1")
     assert gate(*FILES, "--values", given)

@@ -1,4 +1,4 @@
-"""The gate says "Passed" only where each changed deployment file was compared with its older state."""
+"""The gate says "Passed" only where each changed deployment file was compared with its base state."""
 
 from __future__ import annotations
 
@@ -246,7 +246,7 @@ def test_a_configured_report_of_each_verdict_is_replaced_by_the_next_run(archlin
         assert result.code in (0, 1), result.err
 
 
-# The old side
+# The base revision
 
 
 def test_ignored_output_is_neither_old_nor_new(archlint):

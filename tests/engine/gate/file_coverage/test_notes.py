@@ -47,7 +47,7 @@ def shown(request, monkeypatch, archlint):
 
 
 @pytest.mark.parametrize(
-    ("before", "after", "new"),
+    ("base", "head", "new_notes"),
     [
         pytest.param(objects("Gadget"), "\n\n" + objects("Gadget"), [], id="line"),
         pytest.param(objects(*["Gadget"] * 2), objects(*["Gadget"] * 3), [], id="count"),
@@ -57,10 +57,10 @@ def shown(request, monkeypatch, archlint):
         pytest.param(objects("Gadget1"), objects("Gadget1", "Gadget2"), ["a.yaml:4 +0"], id="other digit in a name"),
     ],
 )
-def test_only_a_new_note_is_shown(shown, before, after, new):
-    commit({"web.yaml": server("web"), "a.yaml": before})
-    write({"a.yaml": after})
-    assert shown(*GATE, *FILES) == new
+def test_only_a_new_note_is_shown(shown, base, head, new_notes):
+    commit({"web.yaml": server("web"), "a.yaml": base})
+    write({"a.yaml": head})
+    assert shown(*GATE, *FILES) == new_notes
 
 
 def test_a_note_follows_its_renamed_component_to_another_file(shown):

@@ -37,24 +37,24 @@ FORMS = {
 
 @pytest.mark.parametrize("form", FORMS)
 def test_an_optional_experiment_does_not_succeed_a_required_service(gate, form):
-    before, optional = FORMS[form]
-    change(*EXPERIMENT, optional, before=before)
+    base, optional = FORMS[form]
+    change(*EXPERIMENT, optional, base=base)
     assert gate() == []
     assert pairs(gate) == []
     assert [path for path in named(gate) if path.startswith("services.poems")] == ["services.poems.tier"]
 
 
 @pytest.mark.parametrize(
-    ("before", "code"), [(SHOP, "LAW120"), (SHOP.replace(*OPTIONAL), "CHG007")], ids=["required", "optional"]
+    ("base", "code"), [(SHOP, "LAW120"), (SHOP.replace(*OPTIONAL), "CHG007")], ids=["required", "optional"]
 )
-def test_an_equally_required_service_is_a_successor(gate, before, code):
-    change(*EXPERIMENT, before=before)
+def test_an_equally_required_service_is_a_successor(gate, base, code):
+    change(*EXPERIMENT, base=base)
     assert code in codes(gate())
     assert pairs(gate) == [("replaced", "tax", "poems")]
 
 
 def test_one_caller_that_still_requires_the_successor_is_enough(gate):
-    change(*EXPERIMENT, OPTIONAL, before=SHOP + "  admin: {replicas: 3, calls: [tax]}\n")
+    change(*EXPERIMENT, OPTIONAL, base=SHOP + "  admin: {replicas: 3, calls: [tax]}\n")
     assert "CHG007" in codes(gate())
 
 
@@ -65,14 +65,14 @@ def test_an_optional_addition_does_not_hide_the_real_successor(gate):
 
 
 def test_one_equal_field_is_not_a_rename(gate):
-    change(("tax", "poems"), ("zones: [a, b, c]", "tier: best-effort"), OPTIONAL, before=SHOP)
+    change(("tax", "poems"), ("zones: [a, b, c]", "tier: best-effort"), OPTIONAL, base=SHOP)
     assert gate() == []
     assert pairs(gate) == []
 
 
 def test_the_database_of_an_optional_service_is_not_a_successor(gate):
-    before = SHOP.replace("c]}", "c], calls: [{to: books, access: read, timeout: 50ms}]}") + f"datastores:\n{BOOKS}"
-    change(*EXPERIMENT, OPTIONAL, ("books", "verses"), (BACKUP, ""), before=before)
+    base = SHOP.replace("c]}", "c], calls: [{to: books, access: read, timeout: 50ms}]}") + f"datastores:\n{BOOKS}"
+    change(*EXPERIMENT, OPTIONAL, ("books", "verses"), (BACKUP, ""), base=base)
     assert gate() == []
     assert pairs(gate) == []
 
@@ -103,7 +103,7 @@ def test_a_backup_that_an_optional_database_lacks_is_listed(gate):
 
 
 def test_an_idempotency_key_that_an_optional_write_lacks_is_listed(gate):
-    before = LIBRARY.replace("idempotency: none", "idempotency: {key: loan}")
-    change(("fines", "bank"), ("stripe", "adyen"), ("idempotency: {key: loan}", "required: false"), before=before)
+    base = LIBRARY.replace("idempotency: none", "idempotency: {key: loan}")
+    change(("fines", "bank"), ("stripe", "adyen"), ("idempotency: {key: loan}", "required: false"), base=base)
     gate()
     assert named(gate) == ["services.desk.calls[bank].idempotency"]

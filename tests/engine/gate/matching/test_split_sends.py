@@ -29,7 +29,7 @@ def publishes_by_rate(*rates):
 
 @pytest.mark.parametrize("sends", [charges, publishes_by_share, publishes_by_rate])
 @pytest.mark.parametrize(
-    ("before", "after", "blocks"),
+    ("base", "head", "blocks"),
     [
         ([100], [70, 30], False),
         ([100], [56, 34, 10], False),
@@ -38,8 +38,8 @@ def publishes_by_rate(*rates):
         ([50], [50, 50], True),
     ],
 )
-def test_only_a_larger_total_blocks(gate, sends, before, after, blocks):
-    apply(Case("", sends(*before), sends(*after)))
+def test_only_a_larger_total_blocks(gate, sends, base, head, blocks):
+    apply(Case("", sends(*base), sends(*head)))
     assert bool(gate()) == blocks
     assert gate.report["since"]["fixed"] == []
 
@@ -60,9 +60,9 @@ def test_a_repair_of_one_part_is_fixed(gate):
 
 
 @pytest.mark.parametrize(
-    ("shares", "is_eased"), [([100], False), ([70, 30], False), ([70, 20], True), ([99], True), ([0], True)]
+    ("shares", "is_relaxed"), [([100], False), ([70, 30], False), ([70, 20], True), ([99], True), ([0], True)]
 )
-def test_a_share_is_lowered_only_if_the_total_falls(gate, shares, is_eased):
+def test_a_share_is_lowered_only_if_the_total_falls(gate, shares, is_relaxed):
     apply(Case("", publishes(["via: direct"]), publishes(f"via: direct, share: {share}%" for share in shares)))
     gate()
-    assert ("eased" in {edit["effect"] for edit in gate.report["since"]["edits"]}) == is_eased
+    assert ("eased" in {edit["effect"] for edit in gate.report["since"]["edits"]}) == is_relaxed

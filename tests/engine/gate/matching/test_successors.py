@@ -1,4 +1,4 @@
-"""What takes over work is compared with what did it: it keeps the safeguards, and inherits the findings."""
+"""A successor is compared with what it replaces: it keeps the safeguards, and inherits the findings."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def test_an_old_risk_is_neither_new_nor_fixed(gate, name):
 
 def test_the_loss_of_a_provider_is_one_risk_at_any_of_its_callers(gate):
     job = "  cashier: {replicas: 3, calls: [{to: fines, access: read, timeout: 1s}]}\ndatastores:"
-    change((f"{PAY}, ", ""), before=LIBRARY.replace(PAY, f"{PAY}, cashier").replace("datastores:", job))
+    change((f"{PAY}, ", ""), base=LIBRARY.replace(PAY, f"{PAY}, cashier").replace("datastores:", job))
     gate()
     assert [finding for finding in gate.report["findings"] if not finding["suppressed"]] == []
 
@@ -42,8 +42,8 @@ def test_the_loss_of_a_provider_is_one_risk_at_any_of_its_callers(gate):
 def test_two_equal_calls_that_become_one_keep_their_risk(gate):
     second = PAY.replace("fines", "cards")
     stores = BOOKS + BOOKS.replace("books", "cards")
-    before = LIBRARY.replace(SAVE, f"{PAY.replace('fines', 'books')}, {second}").replace(BOOKS, stores)
-    change((f", {second}", ""), (stores, BOOKS), *SUCCESSOR, before=before)
+    base = LIBRARY.replace(SAVE, f"{PAY.replace('fines', 'books')}, {second}").replace(BOOKS, stores)
+    change((f", {second}", ""), (stores, BOOKS), *SUCCESSOR, base=base)
     assert gate() == []
     assert codes(gate.report["since"]["fixed"]) == ["PRM190"]  # it no longer writes to two stores
 
@@ -61,7 +61,7 @@ def test_a_moved_call_that_gets_its_key_is_a_repair(gate):
 
 def test_the_waiver_of_a_moved_call_stops_nothing(gate):
     waiver = "waivers: [{check: PRM070, path: services.desk, reason: refunds, owner: finance, until: 2099-01-01}]\n"
-    change(*CASHIER, before=LIBRARY + waiver)
+    change(*CASHIER, base=LIBRARY + waiver)
     assert gate() == []
 
 
@@ -72,8 +72,8 @@ def test_a_successor_inherits_nothing_for_a_further_flow(gate, technology):
 
 
 def test_a_successor_may_have_another_partition_key(gate):
-    before = LIBRARY.replace("postgresql, nodes: 1", "dynamodb, partition_key: isbn")
-    change(("books", "shelf"), ("isbn", "copy_id"), before=before)
+    base = LIBRARY.replace("postgresql, nodes: 1", "dynamodb, partition_key: isbn")
+    change(("books", "shelf"), ("isbn", "copy_id"), base=base)
     assert gate() == []
 
 
@@ -91,8 +91,8 @@ def test_of_two_that_could_be_the_successor_neither_is(gate):
 
 
 def test_a_store_that_joins_one_of_its_caller_is_compared_with_it(gate, archlint):
-    before = LIBRARY.replace(BOOKS, BOOKS + BOOKS.replace("books", "cards").replace(BACKUP, ""))
-    change((f"{SAVE}, ", ""), (BOOKS, ""), before=before.replace(SAVE, f"{SAVE}, {SAVE.replace('books', 'cards')}"))
+    base = LIBRARY.replace(BOOKS, BOOKS + BOOKS.replace("books", "cards").replace(BACKUP, ""))
+    change((f"{SAVE}, ", ""), (BOOKS, ""), base=base.replace(SAVE, f"{SAVE}, {SAVE.replace('books', 'cards')}"))
     assert gate() == []
     screen = " ".join(archlint("check", "--new-since", "HEAD").out.split())
     assert "`backup` on 'cards' is not set ('books' had {every: 1d, retention: 14d}) (archlint.yaml:11)." in screen
@@ -109,7 +109,7 @@ def test_a_store_that_joins_one_of_its_caller_is_compared_with_it(gate, archlint
 )
 def test_a_successor_may_leave_out_only_what_its_technology_brings(gate, technology, lost):
     cluster = ", nodes: 2, zones: [a, b], replication: sync, failover: {automatic: true}"
-    change(("books", "shelf"), ("postgresql", technology), (cluster, ""), before=LIBRARY.replace(", nodes: 1", cluster))
+    change(("books", "shelf"), ("postgresql", technology), (cluster, ""), base=LIBRARY.replace(", nodes: 1", cluster))
     assert bool(gate()) == bool(lost)
     weakened = (edit["field"] for edit in gate.report["since"]["edits"] if edit["effect"] == "weakened")
     assert sorted(weakened) == lost
@@ -146,7 +146,7 @@ brokers:
 def test_a_call_follows_a_service_of_another_team_with_the_risks_that_it_had(gate, old_replicas, found):
     rooms = ROOMS.replace("old: {replicas: 1", f"old: {{replicas: {old_replicas}")
     write({"company/rooms.archlint.yaml": rooms, "archlint.toml": 'others = ["company"]\nexclude = ["company/"]\n'})
-    change(("rooms/old", "rooms/new"), before=LIBRARY.replace(PAY, "{to: rooms/old, access: write, timeout: 1s}"))
+    change(("rooms/old", "rooms/new"), base=LIBRARY.replace(PAY, "{to: rooms/old, access: write, timeout: 1s}"))
     assert codes(gate()) == found
 
 
@@ -168,8 +168,8 @@ ORDINARY_STEPS = {
 
 @pytest.mark.parametrize("name", ORDINARY_STEPS)
 def test_an_ordinary_step_passes(gate, name):
-    before, step = ORDINARY_STEPS[name]
-    change(step, before=before)
+    base, step = ORDINARY_STEPS[name]
+    change(step, base=base)
     assert gate() == []
 
 

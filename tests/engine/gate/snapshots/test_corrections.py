@@ -11,7 +11,7 @@ from archlint.cli.main import main
 
 pytestmark = pytest.mark.tier("ci")
 
-# The retried write without a key is an old finding.
+# The retried write without a key is a base finding.
 VALID = """\
 archlint: 1
 system: {name: shop, slo: {availability: 99.9%}}
@@ -55,12 +55,12 @@ def gate(tmp_path, monkeypatch, capsys):
         monkeypatch.delenv(name, raising=False)
     monkeypatch.setenv("GIT_CONFIG_GLOBAL", os.devnull)
 
-    def run(old, new, line_end="\n"):
-        Path("archlint.yaml").write_text(old, newline=line_end)
+    def run(base, head, line_end="\n"):
+        Path("archlint.yaml").write_text(base, newline=line_end)
         identity = ("-c", "user.name=nobody", "-c", "user.email=nobody@example.org")
         for arguments in (("init",), ("add", "--all"), ("commit", "--allow-empty", "--message", "Start")):
             subprocess.run(["git", *identity, *arguments], check=True, capture_output=True)
-        Path("archlint.yaml").write_text(new, newline=line_end)
+        Path("archlint.yaml").write_text(head, newline=line_end)
         code = main(["check", "--new-since", "HEAD", "--fail-on", "warning", "--fail-on-not-judged", "--format=json"])
         findings = json.loads(capsys.readouterr().out)["findings"]
         new_findings = (finding for finding in findings if not finding["suppressed"] and finding["severity"] != "info")

@@ -67,12 +67,12 @@ def test_a_new_reason_accepts_the_second_write(gate, system):
 
 @each_system
 @pytest.mark.parametrize(
-    ("before", "after"),
+    ("base", "head"),
     [(TWO, TWO | {"bank": "natural"}), (TWO, TWO | {"tax": "natural"}), (ONE, ONE | {"tax": "natural"})],
 )
-def test_repairing_one_of_two_or_adding_a_safe_write_passes(gate, system, before, after):
-    commit(manifest(system, before))
-    write(manifest(system, after))
+def test_repairing_one_of_two_or_adding_a_safe_write_passes(gate, system, base, head):
+    commit(manifest(system, base))
+    write(manifest(system, head))
     assert gate("--select", SYSTEMS[system][0]) == []
 
 

@@ -21,9 +21,9 @@ def test_a_duplicate_charge_spreads_only_through_required_calls(gate, required, 
     assert codes(gate("--select", "PRM070")) == blocking
 
 
-@pytest.mark.parametrize(("old_call", "blocking"), [(cases.NEEDS_ROTA, []), ({}, ["LAW120"])])
-def test_moving_a_dependency_behind_a_queue_is_no_new_harm(gate, old_call, blocking):
+@pytest.mark.parametrize(("base_call", "blocking"), [(cases.NEEDS_ROTA, []), ({}, ["LAW120"])])
+def test_moving_a_dependency_behind_a_queue_is_no_new_harm(gate, base_call, blocking):
     existing = cases.ONE_REPLICA | cases.book("slo: {availability: 99.9%, completion: 1m}")
-    commit({FILE: manifest(existing, old_call)})
+    commit({FILE: manifest(existing, base_call)})
     write({FILE: manifest(existing, cases.QUEUED, cases.WORKER_NEEDS_ROTA)})
     assert codes(gate("--select", "LAW120")) == blocking

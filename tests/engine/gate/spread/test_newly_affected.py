@@ -21,13 +21,13 @@ def test_removing_an_earlier_flow_does_not_hide_harm_to_a_later_one(gate, change
     assert codes(gate()) == blocking
 
 
-@pytest.mark.parametrize(("old_calls", "blocking"), [([], []), ([cases.CHARGE], ["PRM072"])])
-def test_replacing_a_provider_adds_no_write_even_if_another_declares_its_harm(gate, old_calls, blocking):
+@pytest.mark.parametrize(("base_calls", "blocking"), [([], []), ([cases.CHARGE], ["PRM072"])])
+def test_replacing_a_provider_adds_no_write_even_if_another_declares_its_harm(gate, base_calls, blocking):
     crm = cases.call("crm", cases.WRITE)
     existing = cases.PAYING | {"externals.crm": "sla: 99.99%"} | cases.worker(crm, cases.CHARGE)
     providers = {"externals.crm": "sla: 99.99%, duplicates: harmful", "externals.bank": "duplicates: harmful"}
     commit({FILE: manifest(existing)})
-    write({FILE: manifest(existing, providers, cases.worker(crm, cases.call("bank", cases.WRITE), *old_calls))})
+    write({FILE: manifest(existing, providers, cases.worker(crm, cases.call("bank", cases.WRITE), *base_calls))})
     assert codes(gate("--select", "PRM072")) == blocking
 
 

@@ -84,11 +84,11 @@ IGNORE = "  # archlint: ignore[LAW120] only staff use it\n"
 
 
 @pytest.mark.tier("ci")
-@pytest.mark.parametrize("acceptance", [IGNORE, f"\n{WAIVER % ''}", f"\n{WAIVER % ', at: 0.03'}"])
-def test_an_accepted_risk_that_grows_passes_and_is_reported(gate, archlint, acceptance):
+@pytest.mark.parametrize("suppression", [IGNORE, f"\n{WAIVER % ''}", f"\n{WAIVER % ', at: 0.03'}"])
+def test_an_accepted_risk_that_grows_passes_and_is_reported(gate, archlint, suppression):
     case = BLOCKED["single replica"]
-    commit({FILE: manifest(case.existing).rstrip() + acceptance})
-    write({FILE: manifest(case.existing, case.change).rstrip() + acceptance})
+    commit({FILE: manifest(case.existing).rstrip() + suppression})
+    write({FILE: manifest(case.existing, case.change).rstrip() + suppression})
     assert gate() == []
     (finding,) = findings_in(gate.report, "accepted_worse", "LAW120")
     assert_names_the_harm_and_its_edit(finding, case)

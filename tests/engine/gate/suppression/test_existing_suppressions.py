@@ -22,11 +22,11 @@ IGNORE = "  # archlint: ignore[LAW120] a pilot\n"
 IGNORED = {TEMPLATE: CHART[TEMPLATE].replace("  replicas:", f"{IGNORE}  replicas:")}
 
 
-def waived(productions=None):
-    return {"archlint.yaml": LIVE + WAIVER % (f", productions: [{productions}]" if productions else "")}
+def waived(environments=None):
+    return {"archlint.yaml": LIVE + WAIVER % (f", productions: [{environments}]" if environments else "")}
 
 
-ACCEPTANCES = {
+SUPPRESSIONS = {
     "waiver": waived(),
     "waiver of one": waived("prod-us"),
     "ignore": {"archlint.yaml": LIVE} | IGNORED,
@@ -35,18 +35,18 @@ ACCEPTANCES = {
 
 
 @pytest.mark.parametrize("file", [EU, "chart/values-prod-za.yaml"], ids=["older production", "new production"])
-@pytest.mark.parametrize("acceptance", ACCEPTANCES.values(), ids=ACCEPTANCES)
-def test_the_same_harm_is_new_in_another_production(gate, acceptance, file):
-    commit(PILOT | acceptance)
+@pytest.mark.parametrize("suppression", SUPPRESSIONS.values(), ids=SUPPRESSIONS)
+def test_the_same_harm_is_new_in_another_environment(gate, suppression, file):
+    commit(PILOT | suppression)
     write({file: "replicaCount: 1\n"})
     assert [(finding["code"], finding["file"]) for finding in gate(*HOOK)] == [("LAW120", file)]
     write({file: "replicaCount: 1  # archlint: ignore[LAW120] nobody uses it\n"})
     assert gate(*HOOK) == []
 
 
-@pytest.mark.parametrize("acceptance", ACCEPTANCES.values(), ids=ACCEPTANCES)
-def test_it_still_covers_what_it_covered(gate, archlint, acceptance):
-    commit(PILOT | acceptance)
+@pytest.mark.parametrize("suppression", SUPPRESSIONS.values(), ids=SUPPRESSIONS)
+def test_it_still_covers_what_it_covered(gate, archlint, suppression):
+    commit(PILOT | suppression)
     edit("chart/values.yaml", "web:1", "web:2")
     assert gate(*HOOK) == []
     for environment in ("prod-eu", "prod-us"):
@@ -62,15 +62,15 @@ def test_a_waiver_may_come_before_its_risk(gate, files):
     assert gate(*SELECT) == []
 
 
-def test_a_production_that_is_added_to_a_waiver_is_a_new_acceptance(gate):
+def test_an_environment_that_is_added_to_a_waiver_is_a_new_suppression(gate):
     commit(PILOT | waived("prod-us"))
     write({EU: "replicaCount: 1\n"} | waived("prod-us, prod-eu"))
     assert codes(gate(*SELECT)) == ["LAW120"]
     assert (gate(*HOOK), len(gate.report["since"]["accepted"])) == ([], 1)
 
 
-def test_a_shared_ignore_with_a_new_reason_is_a_new_acceptance(gate):
-    commit(PILOT | ACCEPTANCES["ignore"])
+def test_a_shared_ignore_with_a_new_reason_is_a_new_suppression(gate):
+    commit(PILOT | SUPPRESSIONS["ignore"])
     write({EU: "replicaCount: 1\n"})
     edit(TEMPLATE, "a pilot", "both sites close in May")
     assert codes(gate(*SELECT)) == ["LAW120"]
@@ -86,26 +86,26 @@ def test_an_ignore_in_a_shared_chart_hides_nothing_new_in_another_project(gate):
     assert [finding["file"] for finding in gate(*HOOK) if finding["code"] == "LAW120"] == ["b/values.yaml"]
 
 
-@pytest.mark.parametrize("acceptance", ["waiver", "baseline"])
-def test_productions_with_equal_files_do_not_share_an_acceptance(archlint, acceptance):
+@pytest.mark.parametrize("suppression", ["waiver", "baseline"])
+def test_environments_with_equal_files_do_not_share_a_suppression(archlint, suppression):
     values = [f"chart/values-prod-{region}.yaml" for region in ("ap", "eu", "us")]
     write(CHART | dict.fromkeys(values, "replicaCount: 1\n") | {"archlint.yaml": LIVE})
     archlint("baseline", "write", "--env", "prod-eu", *SELECT)
-    options = ("--baseline", ".archlint-baseline.json") if acceptance == "baseline" else ()
+    options = ("--baseline", ".archlint-baseline.json") if suppression == "baseline" else ()
     commit(dict.fromkeys(values, "replicaCount: 6\n") | ({} if options else waived("production-eu")))
     write(dict.fromkeys(values, "replicaCount: 1\n"))
     shown = archlint("check", "--new-since", "HEAD", *SELECT, *options, "--format", "concise").out
     assert [line.partition(":")[0] for line in shown.splitlines() if " LAW120" in line] == [values[0], values[2]]
 
 
-def test_a_waiver_covers_what_only_its_production_deploys(gate):
+def test_a_waiver_covers_what_only_its_environment_deploys(gate):
     waiver = "waivers: [{check: OPS010, owner: ann, until: 2099-01-31, reason: a copy, productions: [prod-us]}]\n"
     commit(PILOT | {"archlint.yaml": LIVE + waiver, "reports/prod-us/main.tf": SOUND})
     write({"reports/prod-us/main.tf": DATABASE})
     assert gate(*HOOK) == []
 
 
-def test_the_ignore_of_a_deletion_is_for_its_own_production(gate):
+def test_the_ignore_of_a_deletion_is_for_its_own_environment(gate):
     other = SOUND.replace("orders", "users")
     commit({f"envs/prod-{region}/main.tf": DATABASE + other for region in ("eu", "us")})
     ignore = "# archlint: ignore[CHG001] aws_db_instance.orders: it was never used\n"
@@ -121,7 +121,7 @@ def test_the_ignore_of_a_deletion_is_for_its_own_production(gate):
         ({"archlint.yaml": PLAIN + WAIVER % ", productions: [prod]"}, "unknown production environment: `prod`"),
     ],
 )
-def test_a_waiver_without_effect_in_its_productions_is_reported(archlint, files, message):
+def test_a_waiver_without_effect_in_its_environments_is_reported(archlint, files, message):
     write(files)
     assert message in archlint("check", *SELECT, "--format", "concise").out
 
@@ -139,7 +139,7 @@ def shown(archlint, *options, today="2027-02-10"):
 
 @pytest.mark.parametrize("today", ["2027-01-20", "2027-02-10"], ids=["running", "expired"])
 @pytest.mark.parametrize(
-    "after",
+    "head",
     [
         until("2037-01-31"),
         until("2027-01-31", "2037-01-31"),
@@ -148,9 +148,9 @@ def shown(archlint, *options, today="2027-02-10"):
     ],
     ids=["date", "second waiver", "path", "slug"],
 )
-def test_a_prolonged_waiver_is_shown_with_both_dates_and_is_not_fixed(archlint, after, today):
+def test_a_prolonged_waiver_is_shown_with_both_dates_and_is_not_fixed(archlint, head, today):
     commit(until("2027-01-31"))
-    write(after)
+    write(head)
     for options in ((), ("--allow-new-ignores", "--format", "markdown")):
         text = shown(archlint, *options, today=today)
         assert "now expires on 2037-01-31 instead of 2027-01-31" in text

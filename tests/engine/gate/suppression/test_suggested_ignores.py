@@ -28,14 +28,14 @@ RISKY = [case for case in all_cases() if case.fires and case.code not in NOT_IGN
 
 
 def revisions_of(case) -> tuple[dict[str, str], dict[str, str]]:
-    """Return the files before and after a change that adds the risk of a fixture."""
+    """Return the base and head files of a change that adds the risk of a fixture."""
     manifest, *rest = (part and part.decode() for part in _NEXT_FILE.split(case.manifest.read_bytes()))
     files = list(zip(rest[::3], rest[1::3], rest[2::3], strict=True))
-    new = {MANIFEST: manifest} | {name: text for name, is_old, text in files if not is_old}
-    if old := {name: text for name, is_old, text in files if is_old}:
-        return new | old, new
+    head = {MANIFEST: manifest} | {name: text for name, is_base, text in files if not is_base}
+    if base := {name: text for name, is_base, text in files if is_base}:
+        return head | base, head
     name = yaml.safe_load(manifest)["system"]["name"]
-    return {MANIFEST: manifest if files else f"archlint: 1\nsystem: {{name: {name}}}\n"}, new
+    return {MANIFEST: manifest if files else f"archlint: 1\nsystem: {{name: {name}}}\n"}, head
 
 
 @pytest.fixture
@@ -52,9 +52,9 @@ def stops(archlint):
 @pytest.mark.tier("ci", one_in=16)
 @pytest.mark.parametrize("case", RISKY, ids=str)
 def test_the_printed_ignores_accept_each_risk(stops, case):
-    old, new = revisions_of(case)
-    commit(old)
-    write(new)
+    base, head = revisions_of(case)
+    commit(base)
+    write(head)
     paste(stops("--today", str(case.today)))
     assert set(codes(stops("--today", str(case.today)))) <= NOT_IGNORABLE
 
@@ -69,9 +69,9 @@ def assert_shows_what_it_ignores(archlint, *options: str) -> None:
 @pytest.mark.tier("ci", one_in=16)
 @pytest.mark.parametrize("case", RISKY, ids=str)
 def test_each_printed_ignore_is_for_a_shown_finding(archlint, case):
-    old, new = revisions_of(case)
-    commit(old)
-    write(new)
+    base, head = revisions_of(case)
+    commit(base)
+    write(head)
     assert_shows_what_it_ignores(archlint, "--today", str(case.today))
 
 
@@ -90,10 +90,10 @@ def test_a_hidden_finding_that_needs_an_ignore_is_named(archlint, stops):
 @pytest.mark.tier("ci", one_in=8)
 @pytest.mark.parametrize("case", [case for case in RISKY if case.has_files], ids=str)
 def test_the_printed_ignores_accept_each_risk_without_a_manifest(stops, case):
-    old, new = revisions_of(case)
-    del old[MANIFEST], new[MANIFEST]
-    commit(old)
-    write(new | {NOTES: ""})
+    base, head = revisions_of(case)
+    del base[MANIFEST], head[MANIFEST]
+    commit(base)
+    write(head | {NOTES: ""})
     paste(stops(*FILES), NOTES)
     assert stops(*FILES) == []
 
