@@ -9,6 +9,7 @@ from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.listed_edits import ListedEdit
 from archlint.engine.findings.results import Report, ReportedFinding, Suppressed
 from archlint.engine.gate.deciding.new_findings import SUPPRESSOR_NAME
+from archlint.engine.gate.matching.findings import FindingMatches
 from archlint.engine.gate.result import (
     AdditionalResult,
     ChangeSummary,
@@ -20,8 +21,9 @@ from archlint.engine.live.other_production import states_load
 from archlint.engine.suppression.marking import with_findings
 from archlint.files.discovery import Source
 from archlint.files.inventory import ProductionPair
-from archlint.importers.selection.environments import production_of
+from archlint.importers.selection.environments import is_place, production_of
 from archlint.manifest.text.reader import read
+from archlint.name_words import words_of_name
 from archlint.notes import Note
 from archlint.phrases import listed_names
 from archlint.plugin import ERROR, INFO, Trait
@@ -154,7 +156,7 @@ def _new_findings_of(
         # How well the manifest fits is reported only for the primary environment.
         if finding.file in pair.manifests and not finding.harm:
             continue
-        if pair.before is None and _is_inherited(finding, primary.base.report):
+        if pair.before is None and _is_inherited(finding, primary.change.match(primary.base, other.head)):
             yield replace(
                 finding, suppressed=Suppressed(SUPPRESSOR_NAME, "the existing production environment has it too")
             )
@@ -162,18 +164,25 @@ def _new_findings_of(
             yield finding
 
 
-def _is_inherited(finding: ReportedFinding, base: Report) -> bool:
+def _is_inherited(finding: ReportedFinding, matching: FindingMatches) -> bool:
     """Return whether the primary environment already had this finding of a new environment, at least as severe.
 
     A new region inherits what the team lives with in the primary one, except for an error in another file. It does not
     inherit an ignore or a waiver: that is a decision on the place that it was made for.
     """
-    return any(
-        (base_finding.selector, base_finding.component) == (finding.selector, finding.component)
-        and base_finding.severity >= finding.severity
-        and (finding.severity < ERROR or base_finding.file == finding.file)
-        for base_finding in base.unsuppressed
-    )
+    # The regions may name one resource differently, as in `digests_eu` and `digests_us`.
+    twins = (other for other in matching.unmatched_base if _without_region(other) == _without_region(finding))
+    existing = matching.base_finding_of.get(finding.fingerprint) or next(twins, None)
+    if existing is None or existing.suppressed or existing.severity < finding.severity:
+        return False
+    return finding.severity < ERROR or existing.file == finding.file
+
+
+def _without_region(finding: ReportedFinding) -> list[str]:
+    """Return the words that say what a finding is about, except those that name a region."""
+    words = words_of_name(f"{finding.selector} {finding.path} {finding.key}")
+    # A lone number or letter may tell two queues of one region apart.
+    return [word for word in words if len(word) == 1 or word.isdigit() or not is_place(word)]
 
 
 def _merge_equal_findings(named_findings: Sequence[tuple[str, ReportedFinding]]) -> Iterator[ReportedFinding]:
