@@ -2,17 +2,25 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator
-from functools import cached_property
+from functools import cache, cached_property
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.needed_ignores import PLACEHOLDER
-from archlint.engine.suppression.admission import is_filled_in
+from archlint.records import NamedTuple
 
 if TYPE_CHECKING:
     from archlint.engine.gate.revision_pair import RevisionPair
     from archlint.engine.gate.snapshots.system_snapshot import Data
     from archlint.engine.suppression.ignore_syntax import WrittenIgnore
+
+_Wording = tuple[frozenset[str], str]
+
+
+class _FileIgnores(NamedTuple):
+    base: list[WrittenIgnore]
+    head: list[WrittenIgnore]
 
 
 class SuppressionDiff:
@@ -21,33 +29,38 @@ class SuppressionDiff:
     def __init__(self, change: RevisionPair) -> None:
         self._change = change
         self._file = change.context.file
+        self._ignores_in = cache(self._read_ignores)
 
-    def new_ignores(self) -> Iterator[tuple[str, WrittenIgnore]]:
-        """Yield the file name and the comment of each ignore that none of the changed files had before."""
-        from archlint.engine.suppression.ignore_syntax import written_ignores
+    def new_ignores(self, name: str) -> list[WrittenIgnore]:
+        """Return the ignores that the change adds to a file.
 
-        for name in self._change.context.changed:
-            for ignore in written_ignores(self._file(name).head):
-                if ignore.text not in self._base_comment_lines:
-                    yield name, ignore
+        An ignore is new if the changed files have more copies of it than before, so a moved one is not. Of these
+        copies, the new ones are on written lines that don't replace another copy.
+        """
+        candidates = [ignore for ignore in self._ignores_in(name).head if ignore.line in self._file(name).replaced]
+        return [ignore for ignore in candidates if self._added_copies[_wording(ignore)] and self._grows(name, ignore)]
 
     @cached_property
-    def _base_comment_lines(self) -> str:
-        """Return the base lines with archlint comments of all changed files, so that a moved comment is not new."""
-        files = map(self._file, self._change.context.changed)
-        return "\n".join(line for file in files for line in file.base if "archlint:" in line)
+    def _added_copies(self) -> Counter[_Wording]:
+        files = list(map(self._ignores_in, self._change.context.changed))
+        base = Counter(_wording(ignore) for file in files for ignore in file.base)
+        return Counter(_wording(ignore) for file in files for ignore in file.head) - base
 
-    def is_new_ignore(self, name: str, ignore: WrittenIgnore) -> bool:
-        return not any(ignore.text in line for line in self._file(name).base)
+    def _grows(self, name: str, ignore: WrittenIgnore) -> bool:
+        """Return whether the hunk of a written ignore has more copies of it than the lines that it replaces."""
+        written = self._file(name).replaced
+        hunk = written[ignore.line]
+        ignores = self._ignores_in(name)
+        base = [_wording(other) for other in ignores.base if other.line in hunk]
+        # All insertions replace an empty range, and those are equal, so compare by identity.
+        head = [_wording(other) for other in ignores.head if written.get(other.line) is hunk]
+        return head.count(_wording(ignore)) > base.count(_wording(ignore))
 
-    def adds_reason(self, name: str, reason: str | None) -> bool:
-        """Return whether the change writes an ignore with this reason into the file."""
-        if reason is None or not is_filled_in(reason):
-            return False
+    def _read_ignores(self, name: str) -> _FileIgnores:
+        from archlint.engine.suppression.ignore_syntax import written_ignores
+
         file = self._file(name)
-        base_count = sum("archlint:" in line and reason in line for line in file.base)
-        head_count = sum("archlint:" in line and reason in line for line in file.head)
-        return head_count > base_count
+        return _FileIgnores(list(written_ignores(file.base)), list(written_ignores(file.head)))
 
     def is_new_waiver(self, system: str, waiver: Data) -> bool:
         base = self._change.matching.pair(system).base
@@ -60,3 +73,7 @@ class SuppressionDiff:
             is_filled = waiver.get("owner") and waiver.get("reason") != PLACEHOLDER
             if is_filled and str(waiver.get("until", "")) >= today and self.is_new_waiver(system, waiver):
                 yield waiver
+
+
+def _wording(ignore: WrittenIgnore) -> _Wording:
+    return frozenset(ignore.names), ignore.reason

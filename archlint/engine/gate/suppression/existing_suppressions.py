@@ -9,6 +9,7 @@ from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.results import EvidenceRow
 from archlint.engine.gate.matching.finding_keys import is_worse_for_gate
 from archlint.engine.gate.suppression.diff import SuppressionDiff
+from archlint.engine.suppression.admission import is_filled_in
 from archlint.manifest.text.credentials import without_credentials
 from archlint.plugin import INFO, Trait
 from archlint.records import replace
@@ -58,7 +59,7 @@ def _without_existing_ignore(finding: ReportedFinding, change: RevisionPair) -> 
         return finding
 
     # A second ignore on that line has the identity of the first, so only its text shows that it is new.
-    if reason := _new_reason_at(finding, change):
+    if reason := _new_reasons(finding, finding.file, change).get(finding.place.line):
         return replace(finding, suppressed=replace(suppression, reason=reason, is_new=True))
     return _unsuppressed(finding, "ignored", change)
 
@@ -86,17 +87,12 @@ def _shares_line_with_base_finding(finding: ReportedFinding, change: RevisionPai
     )
 
 
-def _new_reason_at(finding: ReportedFinding, change: RevisionPair) -> str:
-    """Return the reason of the ignore that the change adds at the finding's line, or "" if there is none."""
-    from archlint.engine.suppression.ignore_syntax import written_ignores
-
+def _new_reasons(finding: ReportedFinding, name: str, change: RevisionPair) -> dict[int, str]:
+    """Return the reason of each new ignore in a file that may suppress the finding's check, by the line it acts on."""
     if not change.context.request.allow_new_ignores:
-        return ""
-    for ignore in written_ignores(change.context.file(finding.file).head):
-        is_here = ignore.acts_on == finding.place.line and ignore.is_for(finding)
-        if is_here and change.analysis(SuppressionDiff).adds_reason(finding.file, ignore.reason):
-            return without_credentials(ignore.reason)
-    return ""
+        return {}
+    ignores = (ignore for ignore in change.analysis(SuppressionDiff).new_ignores(name) if ignore.is_for(finding))
+    return {ignore.acts_on: without_credentials(ignore.reason) for ignore in ignores if is_filled_in(ignore.reason)}
 
 
 def _unsuppressed(finding: ReportedFinding, label: str, change: RevisionPair, advice: str = "") -> ReportedFinding:
@@ -123,9 +119,7 @@ def _without_shared_suppression(finding: ReportedFinding, change: RevisionPair) 
         label = "waived"
         advice = f"To suppress it here too, add '{environment or 'production'}' to the waiver's `productions`."
     else:
-        if change.context.request.allow_new_ignores and change.analysis(SuppressionDiff).adds_reason(
-            suppression.shared_in, suppression.reason
-        ):
+        if suppression.reason in _new_reasons(finding, suppression.shared_in, change).values():
             return replace(finding, suppressed=replace(suppression, is_new=True))
         label = "ignored"
         advice = f"The ignore in {suppression.shared_in} doesn't extend to new findings."

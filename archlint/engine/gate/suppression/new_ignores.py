@@ -152,9 +152,10 @@ class ChangeSuppressions:
         return [*self._new_comments(), *self._new_waivers()]
 
     def _new_comments(self) -> Iterator[_NewSuppression]:
-        for name, ignore in self._diff.new_ignores():
-            suppression = Suppressed("inline", ignore.reason, is_new=True)
-            yield _NewSuppression(ignore.names, ignore.reason, suppression, name, ((name, ignore.acts_on),))
+        for name in self._change.context.changed:
+            for ignore in self._diff.new_ignores(name):
+                suppression = Suppressed("inline", ignore.reason, is_new=True)
+                yield _NewSuppression(ignore.names, ignore.reason, suppression, name, ((name, ignore.acts_on),))
 
     def _new_waivers(self) -> Iterator[_NewSuppression]:
         for system, snapshot in self._change.head.system_snapshots.items():

@@ -277,7 +277,7 @@ class CrossSystemAttribution:
         file = self._change.context.file(finding.file)
         for ignore in written_ignores(file.head):
             is_here = ignore.acts_on == finding.place.line and ignore.is_for(finding)
-            if is_here and not self._change.analysis(SuppressionDiff).is_new_ignore(finding.file, ignore):
+            if is_here and ignore not in self._change.analysis(SuppressionDiff).new_ignores(finding.file):
                 return replace(finding, suppressed=Suppressed("inline", without_credentials(ignore.reason) or None))
         return finding
 
