@@ -10,7 +10,7 @@ from archlint.engine.running.trial_budget import FOR_FIXES, FOR_FIXES_IN_GATE, T
 from archlint.files.log import debug, stage
 from archlint.notes import Note
 from archlint.plugin import WARNING, Trait
-from archlint.records import NamedTuple, replace
+from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.registry.registry import Registry
@@ -19,37 +19,10 @@ if TYPE_CHECKING:
     from archlint.files.discovery import Source
 
 Cache = Callable[[Sequence[str], Callable[[], list[TriedFix]]], list[TriedFix]]
+_Findings = tuple[ReportedFinding, ...]
 LARGE_WORKSPACE = 200
 """Components from which a plain manifest is tried without the other manifests of the run."""
 TOO_LARGE = "this run is too large to test every fix against shared limits, so check again after applying one"
-
-
-class FixTrialResults(NamedTuple):
-    """The Fixes that trials have rewritten, by fingerprint. `is_too_large` means that none could be tried."""
-
-    fixes: Mapping[str, TriedFix]
-    is_too_large: bool = False
-
-    def with_fix(self, finding: ReportedFinding) -> ReportedFinding:
-        fix = self.fixes.get(finding.fingerprint)
-        return finding.with_alternatives(fix.alternatives) if fix and not fix.is_skipped else finding
-
-    def applied_to(self, report: Report) -> Report:
-        """Return the report with the rewritten Fixes, and with notes on the trials that were rejected or skipped."""
-        if not self.fixes and not self.is_too_large:
-            return report
-        findings = []
-        notes = []
-        for finding in report.findings:
-            fix = self.fixes.get(finding.fingerprint)
-            findings.append(finding if finding.suppressed else self.with_fix(finding))
-            if fix and fix.refusal:
-                notes.append(f"the fix for {finding.selector} at {finding.path} couldn't be tested: {fix.refusal}")
-        skipped = {fingerprint for fingerprint, fix in self.fixes.items() if fix.is_skipped}
-        skips_risk = any(finding.severity >= WARNING for finding in report.findings if finding.fingerprint in skipped)
-        if self.is_too_large or skips_risk:
-            notes.append(TOO_LARGE)
-        return replace(report, findings=tuple(findings)).with_notes(map(Note, notes))
 
 
 def with_tried_fixes(
@@ -63,8 +36,7 @@ def with_tried_fixes(
     linked: LinkedManifests | None = None,
 ) -> Report:
     """Return the report with the remedies of its risks completed by trying their advised values."""
-    results = try_advised_values(report, sources, request, uncompared, registry=registry, cache=cache, linked=linked)
-    return results.applied_to(report)
+    return try_advised_values(report, sources, request, uncompared, registry=registry, cache=cache, linked=linked)[0]
 
 
 def try_advised_values(
@@ -72,20 +44,20 @@ def try_advised_values(
     sources: Sequence[Source],
     request: Request,
     uncompared: Report | None = None,
-    documented: Sequence[ReportedFinding] = (),
+    documented: _Findings = (),
     *,
     registry: Registry,
     cache: Cache | None = None,
     linked: LinkedManifests | None = None,
-) -> FixTrialResults:
-    """Try the Fixes of the report's risks, and of those that a change only `documented`.
+) -> tuple[Report, _Findings]:
+    """Return the report, and the risks that a change only `documented`, with their Fixes tried.
 
     In a comparison, `uncompared` is the report on the head revision alone. `linked` has the systems of all
     sources, if the run still holds them.
     """
     # A check that hangs or crashes would do so again in each trial.
     if not request.tries_fixes or report.faults:
-        return FixTrialResults({})
+        return report, documented
     checked = uncompared or report
     components = checked.summary.components
     has_one_manifest_per_trial = components > LARGE_WORKSPACE and len(sources) > 1 and not request.overrides
@@ -93,10 +65,10 @@ def try_advised_values(
     risks = [finding for finding in report.unsuppressed if finding.harm]
     risks += (finding for finding in documented if finding.harm and finding.severity >= WARNING)
     if not has_one_manifest_per_trial and components > budget.left and any(risk.alternatives for risk in risks):
-        return FixTrialResults({}, is_too_large=True)
+        return report.with_notes([Note(TOO_LARGE)]), documented
     fixes = list(_fixes_to_try(risks))
     if not fixes:
-        return FixTrialResults({})
+        return report, documented
 
     def try_all() -> list[TriedFix]:
         """Run the trials, and return the Fixes that they rewrite."""
@@ -111,7 +83,8 @@ def try_advised_values(
             )
 
     tried = cache([finding.fingerprint for finding, _ in fixes], try_all) if cache else try_all()
-    return FixTrialResults({fix.fingerprint: fix for fix in tried})
+    results = {fix.fingerprint: fix for fix in tried}
+    return _with_results(report, results), tuple(_with_result(finding, results) for finding in documented)
 
 
 def _fixes_to_try(risks: Sequence[ReportedFinding]) -> Iterator[tuple[ReportedFinding, ReportedAlternative]]:
@@ -131,3 +104,23 @@ def alternative_to_try(finding: ReportedFinding) -> ReportedAlternative | None:
             if alternative.is_guessed or value.value[:1].isdigit() or value.path.endswith(".zones"):
                 return alternative
     return None
+
+
+def _with_results(report: Report, fixes: Mapping[str, TriedFix]) -> Report:
+    """Return the report with the rewritten Fixes, and with notes on the trials that were rejected or skipped."""
+    findings = []
+    notes = []
+    for finding in report.findings:
+        fix = fixes.get(finding.fingerprint)
+        findings.append(finding if finding.suppressed else _with_result(finding, fixes))
+        if fix and fix.refusal:
+            notes.append(f"the fix for {finding.selector} at {finding.path} couldn't be tested: {fix.refusal}")
+    skipped = {fingerprint for fingerprint, fix in fixes.items() if fix.is_skipped}
+    if any(finding.severity >= WARNING for finding in report.findings if finding.fingerprint in skipped):
+        notes.append(TOO_LARGE)
+    return replace(report, findings=tuple(findings)).with_notes(map(Note, notes))
+
+
+def _with_result(finding: ReportedFinding, fixes: Mapping[str, TriedFix]) -> ReportedFinding:
+    fix = fixes.get(finding.fingerprint)
+    return finding.with_alternatives(fix.alternatives) if fix and not fix.is_skipped else finding

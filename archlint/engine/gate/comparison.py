@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 from archlint.engine.gate.change_checks.hidden_findings import hidden_risks
 from archlint.engine.gate.change_checks.repeated_findings import without_repeated_findings
 from archlint.engine.gate.change_checks.runs import with_runs
+from archlint.engine.gate.checking import SnapshotChecker, check_revisions
 from archlint.engine.gate.deciding.new_findings import NewFindings
-from archlint.engine.gate.snapshots.checking import SnapshotChecker, check_revisions
 from archlint.engine.request import changes_cited_code
 from archlint.files.discovery import Source, may_cite_code
 from archlint.plugin import Trait

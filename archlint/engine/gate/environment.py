@@ -10,9 +10,9 @@ from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.lazy_rows import LazyRows
-from archlint.engine.gate.attribution.explaining import explained
 from archlint.engine.gate.comparison import HeadFindings, compare
 from archlint.engine.gate.context import GateContext, input_for_base
+from archlint.engine.gate.explaining import explained
 from archlint.engine.gate.file_coverage.notes import existing_notes
 from archlint.engine.gate.result import EnvironmentResult
 from archlint.engine.gate.summary import summarise
@@ -25,9 +25,9 @@ from archlint.records import replace
 if TYPE_CHECKING:
     from archlint.engine.findings.other_systems import UnreadSystem
     from archlint.engine.findings.results import FileVerdict, Report, UncheckedFinding
+    from archlint.engine.gate.checking import SnapshotChecker
     from archlint.engine.gate.deciding.new_findings import NewFindings
     from archlint.engine.gate.revision_pair import RevisionPair
-    from archlint.engine.gate.snapshots.checking import SnapshotChecker
     from archlint.engine.suppression.baseline import Baseline
     from archlint.files.revision import Revision
 

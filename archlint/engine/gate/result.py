@@ -6,7 +6,6 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.results import Since
-from archlint.engine.gate.file_coverage.coverage import FileCoverage
 from archlint.records import NamedTuple, dataclass, replace
 
 if TYPE_CHECKING:
@@ -97,11 +96,11 @@ class ComparedEnvironments(NamedTuple):
 
 
 class GateResult(NamedTuple):
-    """What a change does to all environments. The fields after `coverage` are those of `Since`."""
+    """What a change does to all environments. The fields after `summary` are those of `Since`."""
 
     report: Report
     summary: ChangeSummary
-    coverage: FileCoverage = FileCoverage()
+    files: tuple[FileVerdict, ...] = ()
     displaced: tuple[ProductionPair, ...] = ()
     other_productions: tuple[ProductionPair, ...] = ()
     unread_deletions: tuple[Edit, ...] = ()
@@ -110,16 +109,11 @@ class GateResult(NamedTuple):
 
 def build_report(result: GateResult, revision: Revision, request: Request) -> Report:
     """Return the report of the gate, with its comparison to the base `revision`."""
-    files = result.coverage.verdicts
-    if any(verdict.status == "not-judged" for verdict in files):
-        from archlint.engine.gate.file_coverage.steps import with_steps
-
-        files = with_steps(files, request)
     has_difference = revision.changed or revision.moved_submodules or result.report.assumptions
     since = Since(
         revision.revision,
         **result.summary._asdict(),
-        files=files,
+        files=result.files,
         displaced=result.displaced,
         other_productions=result.other_productions,
         unread_deletions=result.unread_deletions,

@@ -24,20 +24,21 @@ from archlint.records import NamedTuple, replace
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report, ReportedFinding
-    from archlint.engine.fixes.stage import FixTrialResults
-    from archlint.engine.gate.snapshots.checking import SnapshotChecker
+    from archlint.engine.gate.checking import SnapshotChecker
     from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
     from archlint.engine.request import Request
     from archlint.engine.suppression.baseline import Baseline
     from archlint.files.discovery import Source
     from archlint.files.revision import Revision
 
+_Findings = tuple["ReportedFinding", ...]
+
 
 class GateEngine(NamedTuple):
     """What the gate needs from the rest of a run."""
 
     checker_for: Callable[[Sequence[Source], Request], SnapshotChecker]
-    try_fixes: Callable[[Report, Sequence[Source], Request, Report, Sequence[ReportedFinding]], FixTrialResults]
+    try_fixes: Callable[[Report, Sequence[Source], Request, Report, _Findings], tuple[Report, _Findings]]
     baselines: Sequence[Baseline]
 
 
@@ -57,40 +58,49 @@ def check_change(context: GateContext[Revision], engine: GateEngine) -> Report:
         result = with_deployment_files(merge(environments, context.sources), environments, context)
     else:
         environments = ComparedEnvironments(default, default, results=(default,), unchecked=default.unchecked)
-        result = _without_deployment_files(default, context)
+        result = GateResult(default.report, default.summary, verdicts_without_base(default.report, context))
     # 4. Add the files that no system reads, and those whose edits were not followed to the end or raise questions.
-    coverage = result.coverage.add_if_absent(verdicts_on_unread_files(default, context, result.coverage.files))
+    coverage = FileCoverage(result.files)
+    coverage = coverage.add_if_absent(verdicts_on_unread_files(default, context, coverage.files))
     coverage = coverage.override(environments.unchecked).override(environments.primary.unanswered)
-    result = result._replace(coverage=coverage)
+    result = result._replace(files=coverage.verdicts)
     # 5. Say how the change alters the way in which it and later changes are checked.
     result = _with_configuration_changes(result, default, context)
     # 6. Name the other teams' systems that were read, and those that the change needs but that couldn't be.
     result = _with_other_systems(result, default, context.request)
-    # 7. Build the report, once.
-    return build_report(result, context.revision, context.request).with_first_notes(corrections)
+    # 7. Add the step that ends "Incomplete". One `exclude` line covers all files, so this needs every verdict.
+    if any(verdict.status == "not-judged" for verdict in result.files):
+        from archlint.engine.gate.file_coverage.steps import with_steps
+
+        result = result._replace(files=with_steps(result.files, context.request))
+    # 8. Build the report, once.
+    result = result._replace(report=result.report.with_first_notes(corrections))
+    return build_report(result, context.revision, context.request)
 
 
 def _compare_default(
     context: GateContext[Revision], engine: GateEngine
 ) -> tuple[GateContext[Revision], EnvironmentResult, list[Note]]:
-    """Return the context in which the default environment can be compared, its result, and notes on corrections."""
-    notes: list[Note] = []
+    """Compare again without the manifests that are broken in both revisions, or with a corrected base manifest."""
+    corrections: list[Note] = []
     while True:
         default_context = context.for_environments((), context.sources)
         result = _compare(default_context, engine)
-        # Start again without the manifests that are broken in both revisions, or with a corrected base manifest.
-        if len(context.sources) > 1:
+        if len(context.sources) > 1 and context.request.stand_in is None:
             from archlint.engine.gate.teams.broken_manifests import without_broken_manifests
 
             if readable := without_broken_manifests(result, context):
                 context = context.with_input(*readable)
                 continue
         check_base = partial(_check_base, default_context, engine)
-        corrected = with_base_errors_corrected(result.base, result.head, context, check_base)
+        corrected = with_base_errors_corrected(result.base, result.head, context.revision, context.request, check_base)
         if corrected is None:
-            return context, _with_tried_fixes(result, default_context, engine), notes
-        context, corrections = corrected
-        notes += corrections
+            result = _with_tried_fixes(result, default_context, engine)
+            return context, result, corrections
+        revision, notes = corrected
+        request = replace(context.request, revision=revision)
+        context = GateContext(revision, request, context.sources, context.settings_of)
+        corrections += notes
 
 
 def _check_base(context: GateContext[Revision], engine: GateEngine, manifests: Sequence[Source]) -> RevisionSnapshot:
@@ -114,20 +124,15 @@ def _compare_and_try_fixes(context: GateContext[Revision], engine: GateEngine) -
 def _with_tried_fixes(
     result: EnvironmentResult, context: GateContext[Revision], engine: GateEngine
 ) -> EnvironmentResult:
-    documented = result.summary.documented
-    tried = engine.try_fixes(result.report, context.sources, context.request, result.head_report, documented)
-    summary = result.summary._replace(documented=tuple(map(tried.with_fix, documented)))
-    return replace(result, report=tried.applied_to(result.report), summary=summary)
+    report, documented = engine.try_fixes(
+        result.report, context.sources, context.request, result.head_report, result.summary.documented
+    )
+    return replace(result, report=report, summary=result.summary._replace(documented=documented))
 
 
 def _baselined(baselines: Sequence[Baseline]) -> Collection[str]:
     """Return the environments that the baselines name."""
     return {entry.production for baseline in baselines for entry in baseline.entries.values()}
-
-
-def _without_deployment_files(default: EnvironmentResult, context: GateContext[Revision]) -> GateResult:
-    """Return the result of a run with only plain manifests, or without a base commit."""
-    return GateResult(default.report, default.summary, FileCoverage(verdicts_without_base(default.report, context)))
 
 
 def _with_configuration_changes(
@@ -143,7 +148,7 @@ def _with_configuration_changes(
 
     change = configuration_change(changed_files, report, default, context)
     return result._replace(
-        report=change.report, coverage=result.coverage.add(change.unchecked), switched_off=change.sentences
+        report=change.report, files=(*result.files, *change.unchecked), switched_off=change.sentences
     )
 
 
@@ -155,4 +160,4 @@ def _with_other_systems(result: GateResult, default: EnvironmentResult, request:
             [Note(f"checked {names} without other systems, which link only to the first environment")]
         )
     verdicts = (FileVerdict(unread.name, "not-judged", unread.reason, unread.advice) for unread in default.needed)
-    return result._replace(report=report, coverage=result.coverage.add(verdicts))
+    return result._replace(report=report, files=(*result.files, *verdicts))

@@ -1,1 +1,1 @@
-"""Finds which edits cause a finding, and explains the finding with them."""
+"""Finds which edits cause a finding, and how to revert them."""

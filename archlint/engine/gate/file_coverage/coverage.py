@@ -20,13 +20,10 @@ class FileCoverage(NamedTuple):
     def files(self) -> set[str]:
         return {verdict.file for verdict in self.verdicts}
 
-    def add(self, verdicts: Iterable[FileVerdict]) -> FileCoverage:
-        return FileCoverage((*self.verdicts, *verdicts))
-
     def add_if_absent(self, verdicts: Iterable[FileVerdict]) -> FileCoverage:
         """Return the coverage with the verdicts on those files that have none yet."""
         known = self.files
-        return self.add(verdict for verdict in verdicts if verdict.file not in known)
+        return FileCoverage((*self.verdicts, *(verdict for verdict in verdicts if verdict.file not in known)))
 
     def override(self, verdicts: Iterable[FileVerdict]) -> FileCoverage:
         """Return the coverage with the last of these verdicts on each file. Other reasons why it is unchecked stay."""

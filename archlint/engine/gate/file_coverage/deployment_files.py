@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from archlint.engine.gate.context import GateContext
 from archlint.engine.gate.file_coverage.changed_files import ChangedFileVerdicts
-from archlint.engine.gate.file_coverage.coverage import FileCoverage
 from archlint.engine.gate.file_coverage.deleted_values import unread_deletions
 from archlint.engine.gate.file_coverage.missing_history import (
     mark_unchecked_findings,
@@ -33,4 +32,4 @@ def with_deployment_files(
     report, summary = mark_unchecked_findings(report, result.summary, verdicts)
     verdicts = without_excluded_files(verdicts, context.request.exclude)
     report, verdicts = account_for_partial_clone(report, verdicts, environments.default.base, revision)
-    return result._replace(report=report, summary=summary, coverage=FileCoverage(verdicts), unread_deletions=deletions)
+    return result._replace(report=report, summary=summary, files=verdicts, unread_deletions=deletions)

@@ -1,1 +1,1 @@
-"""Loads and checks the base, the head and edited copies of both. A checked snapshot never changes."""
+"""Loads the base, the head and edited copies of both. A checked snapshot never changes."""

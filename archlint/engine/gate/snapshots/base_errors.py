@@ -7,13 +7,13 @@ from functools import cache, partial
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.gate.context import GateContext
 from archlint.engine.linting import load_catalogue
 from archlint.notes import Note
 from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
+    from archlint.engine.request import Request
     from archlint.files.discovery import Source
     from archlint.files.revision import Revision
 
@@ -39,9 +39,9 @@ def repaired_without_system(base: RevisionSnapshot, head: RevisionSnapshot) -> l
 
 
 def with_base_errors_corrected(
-    base: RevisionSnapshot, head: RevisionSnapshot, context: GateContext[Revision], check_base: BaseChecker
-) -> tuple[GateContext[Revision], list[Note]] | None:
-    """Return the context with a base revision whose manifests are corrected, and notes; None if none can be."""
+    base: RevisionSnapshot, head: RevisionSnapshot, revision: Revision, request: Request, check_base: BaseChecker
+) -> tuple[Revision, list[Note]] | None:
+    """Return the base revision with its manifests corrected, and notes; None if none can be."""
     repaired = repaired_manifests(base, head)
     if not repaired:
         return None
@@ -49,7 +49,6 @@ def with_base_errors_corrected(
 
     base_sources = {source.name: source for source in base.sources}
     head_sources = {source.name: source for source in head.sources}
-    request = context.request
     catalogue = load_catalogue(request)
     corrected_contents = {}
     for name, error_lines in repaired.items():
@@ -64,13 +63,12 @@ def with_base_errors_corrected(
             corrected_contents[name] = content
     if not corrected_contents:
         return None
-    since = context.revision.revision
+    since = revision.revision
     notes = [
         Note(f"{name} had errors at {since}, so the comparison uses a corrected copy of that version")
         for name in corrected_contents
     ]
-    revision = context.revision.with_contents(corrected_contents)
-    return GateContext(revision, replace(request, revision=revision), context.sources, context.settings_of), notes
+    return revision.with_contents(corrected_contents), notes
 
 
 def _is_valid_in_base(name: str, base: RevisionSnapshot, check_base: BaseChecker, text: str) -> bool:
