@@ -18,8 +18,9 @@ from archlint.engine.reporting.possible_fixes import with_possible_fixes
 from archlint.engine.reporting.uncompared_ceilings import uncompared_ceilings, unknown_limits
 from archlint.engine.reporting.unused_components import with_offers_as_info
 from archlint.engine.request import Request
+from archlint.engine.running.mentions import may_accept_findings
 from archlint.engine.running.outcomes import Outcomes
-from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS, may_accept_findings
+from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS
 from archlint.engine.suppression.admission import Admits, admit_all
 from archlint.engine.system_checks import SystemChecker
 from archlint.engine.texts import load_sources, validate_extension_blocks

@@ -5,9 +5,8 @@ from __future__ import annotations
 import sys
 from collections.abc import Iterator
 
-from archlint.engine.registry.registry import Registry
+from archlint.engine.registry.registry import Registry, is_built_in
 from archlint.engine.running.declared_fields import field_problems, reason_never_run
-from archlint.engine.running.visiting import is_built_in
 from archlint.plugin import DECLARED_CHECKS, Check
 from archlint.version import BUILT_IN
 

@@ -19,7 +19,6 @@ from archlint.engine.registry.selection import (
     selector_weight,
     validate_selectors,
 )
-from archlint.engine.running.profiles import PROFILES
 from archlint.files.errors import UsageError
 from archlint.plugin import Check, Options, Severity, given
 from archlint.records import dataclass, field
@@ -88,8 +87,12 @@ class SettingsFinder:
         settings_from: Iterable[tuple[str, str]] = (),
     ) -> None:
         """Create the finder. `settings_from` pairs a file with the manifest whose settings it gets."""
-        if command_line.profile is not None and command_line.profile not in PROFILES:
-            raise UsageError(f"unknown profile `{command_line.profile}`; expected one of {', '.join(PROFILES)}")
+        if command_line.profile is not None:
+            # Imported here: a change that the gate skips needs no code that runs checks.
+            from archlint.engine.running.profiles import PROFILES
+
+            if command_line.profile not in PROFILES:
+                raise UsageError(f"unknown profile `{command_line.profile}`; expected one of {', '.join(PROFILES)}")
         validate_selectors(command_line.layer.selectors, registry)  # even if there is no manifest
         self._registry = registry
         self.command_line = command_line

@@ -89,3 +89,8 @@ class Registry:
 
 
 __all__ = ["MANIFEST_ERRORS", "ManifestError", "Registry"]
+
+
+def is_built_in(check: Check) -> bool:
+    """Return whether the check is part of archlint. Such a check is trusted not to change the model."""
+    return check.module.startswith("archlint.")

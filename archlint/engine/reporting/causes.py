@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.places import Located, concrete_path, route_of
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import Cause, RelatedPlace, ReportedFinding, Summary
-from archlint.engine.running.visiting import is_built_in
+from archlint.engine.registry.registry import is_built_in
 from archlint.manifest.field_paths import field_of, item_of, item_route, route_below
 from archlint.phrases import abridged
 from archlint.plugin import Broker, Call, Component, Consume, Element, Publish, Severity, Topic

@@ -9,9 +9,10 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
+from archlint.engine.registry.registry import is_built_in
 from archlint.engine.running.deferral import load_check
 from archlint.engine.running.subjects import CHANGE_SUBJECTS, IN_FILES
-from archlint.engine.running.visiting import CheckError, is_built_in
+from archlint.engine.running.visiting import CheckError
 from archlint.manifest.text.problems import Path
 from archlint.plugin import Check, Element, Finding, NotApplicable, Options, Severity, System, Unknown
 from archlint.production.changes import Change

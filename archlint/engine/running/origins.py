@@ -14,9 +14,9 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.graph import postorder
 from archlint.engine.findings.places import concrete_path, route_of
+from archlint.engine.registry.registry import is_built_in
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.engine.running.readings import lowered_for_guess
-from archlint.engine.running.visiting import is_built_in
 from archlint.manifest.field_paths import format_route
 from archlint.manifest.origins import ValueOrigin, imported_origin, origins_of
 from archlint.manifest.text.problems import Path

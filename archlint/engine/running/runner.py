@@ -15,10 +15,12 @@ from typing import TYPE_CHECKING
 from archlint.analysis.load.rates.known_load import KnownLoad
 from archlint.analysis.memo import not_remembering, remembering
 from archlint.engine.findings.results import Fault
+from archlint.engine.registry.registry import is_built_in
+from archlint.engine.running.mentions import mentioned_near
 from archlint.engine.running.outcomes import Outcomes
-from archlint.engine.running.subjects import is_file_subject, is_subject, mentioned_near, subjects_of
+from archlint.engine.running.subjects import is_file_subject, is_subject, subjects_of
 from archlint.engine.running.time_limit import CHECK_TIMEOUT, TimedOut, Timers
-from archlint.engine.running.visiting import SubjectGroups, Visit, is_built_in
+from archlint.engine.running.visiting import SubjectGroups, Visit
 from archlint.plugin import Check, Element, Evaluation, Options
 
 if TYPE_CHECKING:

@@ -11,8 +11,8 @@ from archlint.engine.linting import load_and_link
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
 from archlint.engine.running.deferral import load_check
+from archlint.engine.running.mentions import mentioned_in
 from archlint.engine.running.runner import run_checks
-from archlint.engine.running.subjects import mentioned_in
 from archlint.files.discovery import Source
 from archlint.knowledge.behaviours import BEHAVIOURS
 from archlint.knowledge.catalogue import Catalogue

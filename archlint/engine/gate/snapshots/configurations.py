@@ -9,7 +9,6 @@ from contextlib import suppress
 from archlint.engine.configuration.file import ConfigurationFile
 from archlint.engine.configuration.search import Configuration, Configurations
 from archlint.engine.configuration.settings import verify, verify_required_plugins
-from archlint.engine.registration import load_registry
 from archlint.engine.registry.registry import Registry
 from archlint.files.discovery import READ_AT_MOST
 from archlint.files.errors import UsageError
@@ -90,6 +89,8 @@ class ChangeConfigurations(Configurations):
 
     def _registry(self, run_configuration: Configuration, files: Files) -> Registry:
         """Return the registry with the rule files of the command line, or else those of the configuration."""
+        from archlint.engine.registration import load_registry
+
         return load_registry(rules=self._rules or run_configuration.paths("rules"), source=files, deferred=True)
 
     def _without_broken_files(self, file: ConfigurationFile) -> ConfigurationFile:
@@ -134,6 +135,8 @@ def _verify_choice(configuration: Configuration, tree: Tree) -> None:
 
 def _load_file(key: str, path: str, files: Files) -> None:
     """Load a rule file or a baseline, only to raise UsageError if it is broken."""
+    from archlint.engine.registration import load_registry
+
     if key == "rules":
         load_registry(rules=[path], source=files, deferred=True)
     else:
