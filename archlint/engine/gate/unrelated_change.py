@@ -1,6 +1,7 @@
 """Passes a change that touches nothing which the gate reads, such as a README, without running a check.
 
-Both revisions would be checked with the same input, so no finding can be new. Each doubt leads to a full run.
+Both revisions would be checked with the same input, so no finding can be new, and only a manifest error could fail the
+run. Each doubt leads to a full run.
 """
 
 from __future__ import annotations
@@ -13,7 +14,6 @@ from archlint.engine.configuration.file import NAMES, PYPROJECT
 from archlint.engine.configuration.settings import verify
 from archlint.engine.findings.results import Report, Since, Summary
 from archlint.engine.gate.file_coverage.unread_files import unread_files
-from archlint.engine.registration import load_registry
 from archlint.engine.registry.plugins import find_entry_points
 from archlint.engine.request import Request, changes_cited_code, settings_finder
 from archlint.engine.teams.paths import other_paths
@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from archlint.engine.configuration.search import Configuration
+    from archlint.engine.registry.registry import Registry
     from archlint.files.discovery import Source
     from archlint.files.revision import Revision
 
@@ -59,7 +60,10 @@ def report_of_unrelated_change(request: Request) -> Report | None:
         return None
     if any(unread_files(revision, own_manifests, request)) or not _settings_load(request, revision, configurations):
         return None
-    if changes_cited_code(revision, own_manifests, request):
+    # A full run sets broken manifests aside, unless it has no other. The smallest is the quickest to validate.
+    by_size = sorted(own_manifests, key=lambda manifest: len(manifest.content))
+    has_valid_manifest = any(_is_valid(manifest, request, revision) for manifest in by_size)
+    if not has_valid_manifest or changes_cited_code(revision, own_manifests, request):
         return None
     debug("no changed file is an input of this run, so no check runs")
     return Report((), (), Summary(), request.today, since=Since(revision.revision, has_same_systems=True))
@@ -90,6 +94,20 @@ def _has_ended_waiver(manifest: Source, request: Request) -> bool:
         return False
     ends = (str(waiver["until"]) for waiver in waivers if isinstance(waiver, dict) and "until" in waiver)
     return any(end < request.today.isoformat() for end in ends)
+
+
+def _is_valid(manifest: Source, request: Request, revision: Revision) -> bool:
+    """Return whether a manifest has no errors of its own: in its syntax, schema, references or `x-` blocks."""
+    from archlint.manifest.loading import load
+    from archlint.system.workspace import link
+
+    files = [load(manifest.content, manifest.name)]
+    if files[0].document.extensions:
+        from archlint.engine.texts import validate_extension_blocks
+
+        files, _ = validate_extension_blocks(files, _registry(request, revision))
+    workspace = link(files)
+    return bool(workspace.systems) and not files[0].problems and not workspace.problems[manifest.name]
 
 
 def _configurations(request: Request, revision: Revision, manifests: Sequence[Source]) -> list[Configuration]:
@@ -127,8 +145,14 @@ def _settings_load(request: Request, revision: Revision, configurations: Sequenc
     has_options = bool(request.select or request.extend_select or request.ignore or request.rules)
     if not has_plugins and not has_options and not any(configuration.files for configuration in configurations):
         return True
-    registry = load_registry(rules=request.rules, source=revision, deferred=True)
+    registry = _registry(request, revision)
     settings_finder(request, registry)  # only to validate the command line's selectors
     for configuration in configurations:
         verify(configuration, registry)
     return not registry.faults
+
+
+def _registry(request: Request, revision: Revision) -> Registry:
+    from archlint.engine.registration import load_registry
+
+    return load_registry(rules=request.rules, source=revision, deferred=True)
