@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.configuration.file import NAMES, PYPROJECT
 from archlint.engine.exit_codes import exit_code
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.other_systems import ACCEPTED, NO_OTHERS
 from archlint.engine.fixes.stage import try_advised_values, with_tried_fixes
 from archlint.engine.linting import check_linked, check_sources, load_and_link
@@ -31,7 +32,7 @@ from archlint.records import replace
 if TYPE_CHECKING:
     from archlint.engine.configuration.settings import SettingsOf
     from archlint.engine.findings.results import Report
-    from archlint.engine.gate.snapshots.checking import SnapshotChecker
+    from archlint.engine.gate.checking import SnapshotChecker
     from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
     from archlint.engine.registry.registry import Registry
     from archlint.engine.suppression.baseline import Baseline
@@ -145,6 +146,9 @@ def _check_without_others(
     request = replace(request, others=replace(request.others, unread=()))
     report = _check_or_compare(sources, request, settings_of, registry)
     if report.since is None or not report.since.has_same_systems:
+        return None
+    # An existing manifest error fails a system that is checked alone, but is only a note among linked systems.
+    if any(finding.code in MANIFEST_ERRORS for finding in report.findings):
         return None
     return sources, report.with_first_notes(map(Note, notes))
 
