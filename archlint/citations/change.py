@@ -299,11 +299,24 @@ def edits_or_adds_work(difference: Difference, manifests: tuple[Source, ...], ex
     change = code_change_of(difference)
     names = [manifest.name for manifest in manifests]
     for manifest in filter(may_cite_code, manifests):
-        citations = change.base_citations(read(manifest.content, manifest.name))
+        document = read(manifest.content, manifest.name)
+        if document.data is None and _may_cite_changed_file(document, change):
+            return True
+        citations = change.base_citations(document)
         is_edited = any(not touched.still_holds for touched in change.touched(citations))
         if is_edited or change.missing(citations) or change.new_work(citations, names, exclude):
             return True
         if any(change.new_retried_writes(citations, names, exclude)):
+            return True
+    return False
+
+
+def _may_cite_changed_file(manifest: Document, change: CodeChange) -> bool:
+    """Return whether an unparsable manifest names a changed file, as in `pay.py:54`, or is above changed code."""
+    folder = os.path.dirname(change.path_of(manifest.name))
+    for path in change.changed:
+        is_in_folder = not folder or path.startswith(f"{folder}/")
+        if f"{os.path.basename(path)}:" in manifest.text or (is_in_folder and is_source_code(path)):
             return True
     return False
 

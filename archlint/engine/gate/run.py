@@ -45,7 +45,7 @@ class GateEngine(NamedTuple):
 def check_change(context: GateContext[Revision], engine: GateEngine) -> Report:
     """Compare the working tree with the base revision, and return a report in which only new findings count."""
     # 1. Compare the environment that an audit reads. `environment.py` has the stages of each comparison.
-    context, default, corrections = _compare_default(context, engine)
+    context, default, broken_manifests, corrections = _compare_default(context, engine)
     # 2. Compare the other environments that the change touches, and merge the results.
     # 3. Give each changed deployment file a verdict.
     if context.revision.commit and any(map(is_live, (*default.base.sources, *context.sources))):
@@ -62,7 +62,7 @@ def check_change(context: GateContext[Revision], engine: GateEngine) -> Report:
     # 4. Add the files that no system reads, and those whose edits were not followed to the end or raise questions.
     coverage = FileCoverage(result.files)
     coverage = coverage.add_if_absent(verdicts_on_unread_files(default, context, coverage.files))
-    coverage = coverage.override(environments.unchecked).override(environments.primary.unanswered)
+    coverage = coverage.override((*environments.unchecked, *broken_manifests)).override(environments.primary.unanswered)
     result = result._replace(files=coverage.verdicts)
     # 5. Say how the change alters the way in which it and later changes are checked.
     result = _with_configuration_changes(result, default, context)
@@ -78,17 +78,26 @@ def check_change(context: GateContext[Revision], engine: GateEngine) -> Report:
     return build_report(result, context.revision, context.request)
 
 
-def _compare_default(
-    context: GateContext[Revision], engine: GateEngine
-) -> tuple[GateContext[Revision], EnvironmentResult, list[Note]]:
+class _DefaultComparison(NamedTuple):
+    """The result for the default environment, and what had to be left out or corrected to get it."""
+
+    context: GateContext[Revision]
+    result: EnvironmentResult
+    unchecked: tuple[FileVerdict, ...]
+    corrections: list[Note]
+
+
+def _compare_default(context: GateContext[Revision], engine: GateEngine) -> _DefaultComparison:
     """Compare again without the manifests that are broken in both revisions, or with a corrected base manifest."""
+    unchecked: list[FileVerdict] = []
     corrections: list[Note] = []
     while True:
         default_context = context.for_environments((), context.sources)
         result = _compare(default_context, engine)
         if len(context.sources) > 1 and context.request.stand_in is None:
-            from archlint.engine.gate.teams.broken_manifests import without_broken_manifests
+            from archlint.engine.gate.teams.broken_manifests import unchecked_citations, without_broken_manifests
 
+            unchecked += unchecked_citations(result, context)
             if readable := without_broken_manifests(result, context):
                 context = context.with_input(*readable)
                 continue
@@ -96,7 +105,7 @@ def _compare_default(
         corrected = with_base_errors_corrected(result.base, result.head, context.revision, context.request, check_base)
         if corrected is None:
             result = _with_tried_fixes(result, default_context, engine)
-            return context, result, corrections
+            return _DefaultComparison(context, result, tuple(unchecked), corrections)
         revision, notes = corrected
         request = replace(context.request, revision=revision)
         context = GateContext(revision, request, context.sources, context.settings_of)

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.other_systems import UnreadSystem
+from archlint.engine.findings.results import FileVerdict
+from archlint.engine.request import changes_cited_code
 from archlint.engine.teams.copies import why_invalid
 from archlint.engine.teams.links import DescribedSystem
 from archlint.files.shell import shell_words
@@ -28,16 +31,9 @@ def without_broken_manifests(
     """
     request = context.request
     sources = context.sources
-    if request.stand_in is not None:
-        return None
     others = request.others
-    own_manifests = [DescribedSystem(source) for source in sources if not source.is_other]
-    broken = [
-        manifest
-        for manifest in own_manifests
-        if manifest.file not in others.touched and _is_unread(manifest, compared.head, compared.base)
-    ]
-    if not broken or len(broken) == len(own_manifests):
+    broken = _broken_manifests(compared, context)
+    if not broken or len(broken) == sum(not source.is_other for source in sources):
         return None
     broken_files = {manifest.file for manifest in broken}
     unread_systems = []
@@ -47,6 +43,24 @@ def without_broken_manifests(
         unread_systems.append(replace(_why_unread(manifest), linked_to=linked_to, uses=manifest.references))
     others = replace(others, unread=(*others.unread, *unread_systems), replaced=others.replaced | broken_files)
     return replace(request, others=others), [source for source in sources if source.name not in broken_files]
+
+
+def unchecked_citations(compared: EnvironmentResult, context: GateContext[Revision]) -> Iterator[FileVerdict]:
+    """Yield "not checked" for each broken manifest whose cited code the change may edit."""
+    for manifest in _broken_manifests(compared, context):
+        if changes_cited_code(context.revision, [manifest.source], context.request):
+            unread = _why_unread(manifest)
+            reason = f"the change may edit code that it cites, but {unread.reason}"
+            yield FileVerdict(manifest.file, "not-judged", reason, unread.advice)
+
+
+def _broken_manifests(compared: EnvironmentResult, context: GateContext[Revision]) -> list[DescribedSystem]:
+    """Return the run's own manifests that the change doesn't touch, and that neither snapshot can read."""
+    touched = context.request.others.touched
+    untouched = (
+        DescribedSystem(source) for source in context.sources if not source.is_other and source.name not in touched
+    )
+    return [manifest for manifest in untouched if _is_unread(manifest, compared.head, compared.base)]
 
 
 def _is_unread(manifest: DescribedSystem, *snapshots: RevisionSnapshot) -> bool:
