@@ -7,7 +7,7 @@ from typing import Any
 
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.listed_edits import ListedEdit
-from archlint.engine.findings.results import Report, ReportedFinding, Suppressed
+from archlint.engine.findings.results import Report, ReportedFinding, Suppressed, UncheckedFinding
 from archlint.engine.gate.deciding.new_findings import SUPPRESSOR_NAME
 from archlint.engine.gate.matching.findings import FindingMatches
 from archlint.engine.gate.result import (
@@ -106,6 +106,7 @@ def contribution_of(result: EnvironmentResult) -> list[object]:
         *summary.fixed,
         *summary.revealed,
         *summary.accepted_worse,
+        *(unchecked.finding for unchecked in summary.no_longer_judged),
     )
     return [*map(_equality_key, findings), *result.new_notes, *report.faults, *report.source_error_records]
 
@@ -274,15 +275,22 @@ def _union(primary: Sequence[ReportedFinding], other: Sequence[ReportedFinding])
     return tuple({_equality_key(finding): finding for finding in (*primary, *other)}.values())
 
 
+def _union_of_unchecked(
+    primary: Sequence[UncheckedFinding], other: Sequence[UncheckedFinding]
+) -> tuple[UncheckedFinding, ...]:
+    return tuple({_equality_key(unchecked.finding): unchecked for unchecked in (*primary, *other)}.values())
+
+
 MERGE_RULES: Mapping[str, Callable[[Any, Any], Any]] = {
     "worse": frozenset.union,
     "fixed": _union,
     "revealed": _union,
     "documented": _union,
     "accepted_worse": _union,
-    "no_longer_judged": _primary_only,
+    "no_longer_judged": _union_of_unchecked,
     "cautions": _distinct,
     "edits": _merge_edits,
+    # Flows and other teams' systems are only compared for the primary environment.
     "cut_off": _primary_only,
     "has_same_systems": _primary_only,
     # All environments share the manifests and the code.
