@@ -151,8 +151,9 @@ def _is_suppressed_in(report: Report, finding: ReportedFinding) -> bool:
 def _new_findings_of(
     pair: ProductionPair, other: EnvironmentResult, primary: EnvironmentResult
 ) -> Iterator[ReportedFinding]:
-    """Yield the findings that the change adds, accepts or reveals in an additional environment."""
+    """Yield the findings that the change adds, suppresses, reveals or makes worse in an additional environment."""
     yield from other.summary.revealed
+    yield from other.summary.accepted_worse
     for finding in (*other.report.unsuppressed, *other.report.newly_accepted):
         # How well the manifest fits is reported only for the primary environment.
         if finding.file in pair.manifests and not finding.harm:
