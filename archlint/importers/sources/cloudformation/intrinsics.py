@@ -20,6 +20,8 @@ NOTHING = object()
 MAX_DEPTH = 60
 MAX_TEXT = 1024 * 1024
 PLACEHOLDER = re.compile(r"\$\{(!?)([^${}]*)\}")
+_DYNAMIC_REFERENCE = re.compile(r"\{\{resolve:[^{}]*\}\}")
+"""A value that CloudFormation reads from SSM or Secrets Manager when it deploys."""
 
 
 class Scope(Protocol):
@@ -67,6 +69,8 @@ def resolve(value: Any, scope: Scope, depth: int = 0) -> Any:
     # A pipeline replaces tokens such as `__NAME__` before deploying, so those parts of a text are unknown.
     if isinstance(value, str) and TOKEN.search(value):
         return UNKNOWN if TOKEN.fullmatch(value) else resolve(TOKEN.sub(UNKNOWN_TEXT, value), scope, depth)
+    if isinstance(value, str) and _DYNAMIC_REFERENCE.search(value):
+        value = _DYNAMIC_REFERENCE.sub(UNKNOWN_TEXT, value)
     if isinstance(value, str) and UNKNOWN_TEXT in value:
         return Link(value.replace(UNKNOWN_TEXT, UNKNOWN.text))
     call = function_of(value)
@@ -180,7 +184,7 @@ def join_pieces(pieces: list[Any], separator: str) -> Any:
             texts.append(str(piece))
         elif piece is not NOTHING:
             texts.append(UNKNOWN.text)
-    text = separator.join(texts)
+    text = _DYNAMIC_REFERENCE.sub(UNKNOWN.text, separator.join(texts))
     if len(text) > MAX_TEXT:
         return Link(UNKNOWN.text, tuple(dict.fromkeys(targets)))
     return Link(text, tuple(dict.fromkeys(targets))) if "${" in text or targets else text
