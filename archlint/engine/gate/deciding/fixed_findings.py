@@ -2,26 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Iterable
 from functools import cache, cached_property
 from typing import TYPE_CHECKING
 
-from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
+from archlint.engine.findings.fingerprint import COMPONENT
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.findings.results import THERE
-from archlint.engine.gate.deciding.hidden_values import newly_hidden_fields
 from archlint.engine.gate.deciding.retired_work import Retirement
-from archlint.engine.gate.diff.fields import ChangedField, overlap
 from archlint.engine.gate.matching.finding_keys import key_of
-from archlint.engine.gate.matching.findings import FindingMatches
 from archlint.engine.running.runner import EVALUATION
-from archlint.engine.suppression.undecided import UnevaluatedPlaces
-from archlint.manifest.field_paths import split_route
 from archlint.plugin import Trait
 
 if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report, ReportedFinding
-    from archlint.engine.gate.attribution.causes import CauseFinder
+    from archlint.engine.findings.results import ReportedFinding
+    from archlint.engine.gate.deciding.missing_values import MissingValues
     from archlint.engine.gate.revision_pair import RevisionPair
 
 
@@ -160,8 +154,14 @@ class FixedFindings:
 
     @cached_property
     def no_longer_checked(self) -> list[ReportedFinding]:
-        """Return the base findings that are gone only because their check now misses a value."""
-        return list(_findings_missing_a_value(self._matching, self._change.head.report, self._causes))
+        """Return the base findings that are gone only because the change takes away a value that they need."""
+        return [gone for gone in self._matching.unmatched_base if self._missing_values.has_lost_a_value(gone)]
+
+    @cached_property
+    def _missing_values(self) -> MissingValues:
+        from archlint.engine.gate.deciding.missing_values import MissingValues
+
+        return MissingValues(self._change)
 
 
 def _weakened_components(findings: Iterable[ReportedFinding]) -> set[tuple[str, str]]:
@@ -172,107 +172,3 @@ def _weakened_components(findings: Iterable[ReportedFinding]) -> set[tuple[str, 
     """
     weakenings = (finding for finding in findings if Trait.WEAKENING in finding.traits)
     return {(finding.system, finding.component) for finding in weakenings if Trait.LOWERED_LIMIT not in finding.traits}
-
-
-def _findings_missing_a_value(
-    matching: FindingMatches, report: Report, edits: Callable[[str], CauseFinder]
-) -> Iterator[ReportedFinding]:
-    """Yield the base findings that are gone only because the change removes a value that their check needs."""
-
-    @cache
-    def unevaluated_places(code: str) -> UnevaluatedPlaces:
-        return UnevaluatedPlaces((system, route) for _, system, route in report.scope.undecided([code]))
-
-    @cache
-    def lost_values(system: str) -> list[Route]:
-        fields = edits(system).fields
-        rejected = _settings_above_hard_limit(matching, system)
-        return [route for route in _lost_values(fields) if route not in rejected or fields[route].head]
-
-    @cache
-    def hidden_values(system: str) -> list[Route]:
-        return newly_hidden_fields(matching.pair(system), edits(system).fields)
-
-    def misses_a_value(finding: ReportedFinding) -> bool:
-        pair = matching.pair_of(finding)
-        route = pair.moved(route_steps(finding.path))
-        # A value that can't be resolved may still be above the limit.
-        if finding.limit_kind == "hard" and _is_hidden(route, hidden_values(pair.name), edits(pair.name).fields):
-            return True
-        if not unevaluated_places(finding.code).touches(pair.name, finding.path):
-            return False
-
-        needs = _missing_fields_at(report, finding)
-        misses_own_field = any(route[-len(need) :] == need for need in needs)
-        # A check of deployed objects only reports missing values that decide its result, and drafts don't list them.
-        is_on_deployed_object = finding.address is not None
-        if is_on_deployed_object or misses_own_field:
-            return True
-        # A check of many limits nearly always misses some value. That counts only if the change has taken one away.
-        return any(_may_affect_check(lost, route, needs) for lost in lost_values(pair.name))
-
-    yield from filter(misses_a_value, matching.unmatched_base)
-
-
-def _is_hidden(route: Route, hidden: list[Route], changed: Mapping[Route, ChangedField]) -> bool:
-    """Return whether the field's value can no longer be resolved.
-
-    A field that isn't edited may be derived from any hidden setting of its component.
-    """
-    if route in changed:
-        return route in hidden
-    component_route = route[:2]
-    return any(other[:2] == component_route for other in hidden)
-
-
-def _settings_above_hard_limit(matching: FindingMatches, system: str) -> set[Route]:
-    """Return the routes of the settings that were above a hard limit.
-
-    A draft may leave out such a setting once it is within the limit, so its absence is no lost value.
-    """
-    above_limit = (
-        gone for gone in matching.unmatched_base if gone.limit_kind == "hard" and matching.pair_of(gone).name == system
-    )
-    routes = (matching.pair_of(gone).moved(route_steps(gone.path)) for gone in above_limit)
-    return {route for route in routes if route[-2:-1] == ("settings",)}
-
-
-def _missing_fields_at(report: Report, finding: ReportedFinding) -> set[Route]:
-    """Return the fields that the finding's check misses at the finding's place."""
-    needs: set[Route] = set()
-    for group in report.not_evaluated:
-        if group.code == finding.code:
-            # These groups don't name their system, and call the system's own, empty route "system".
-            no_system = ""
-            subjects = UnevaluatedPlaces((no_system, "" if route == "system" else route) for route in group.components)
-            if subjects.touches(no_system, finding.path):
-                needs |= {tuple(split_route(need)) for need in group.needs}
-    return needs
-
-
-def _may_affect_check(lost: Route, finding_route: Route, needs: set[Route]) -> bool:
-    """Return whether losing the field at the route `lost` may be why the finding's check no longer has a verdict.
-
-    It may if the field belongs to the finding's component, shares a key with the check's missing `needs`, or belongs to
-    a flow, whose load reaches distant components.
-    """
-    return (
-        lost[:2] == finding_route[:2] or lost[0] == "flows" or any(step in lost[2:] for need in needs for step in need)
-    )
-
-
-def _lost_values(fields: Mapping[Route, ChangedField]) -> list[Route]:
-    """Return the routes of the fields that lose their value in the change."""
-    routes_with_value = [route for route, field in fields.items() if field.head and field.head.is_known]
-    lost = []
-    for route, field in fields.items():
-        if not field.base:
-            continue
-        # A removed flow counts as a lost value, but a removed call or component doesn't.
-        is_whole_element = field.base.text == THERE
-        if is_whole_element and route[0] != "flows":
-            continue
-        # The value may only have changed its form, as when `replicas` becomes `replicas.min`.
-        if not any(overlap(route, other) for other in routes_with_value):
-            lost.append(route)
-    return lost
