@@ -71,7 +71,7 @@ class FixedFindings:
             return False
         if any(fault.name == gone.code for fault in report.faults):
             return False
-        if gone.fingerprint in self.gone_with_deleted_or_relaxed:
+        if gone.fingerprint in self.gone_with_deleted_or_relaxed or self._missing_values.may_be_undecided(gone):
             return False
         if any((other.system, other.component) == (gone.system, gone.component) for other in self.no_longer_checked):
             return False

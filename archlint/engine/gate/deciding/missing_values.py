@@ -53,7 +53,16 @@ class MissingValues:
         # Many checks treat an unknown value as an unset one, and then report nothing instead of missing it.
         if self._comes_back_with(hidden, finding):
             return True
-        return self.may_be_undecided(finding)
+        if not self.may_be_undecided(finding):
+            return False
+        if finding.address is not None:
+            from archlint.engine.gate.deciding.hidden_values import is_on_newly_hidden_value
+
+            # A trial can't restore the values of a deployed object, so compare what its check misses.
+            newly_missing = _missing_fields_at(self._head, finding) - _missing_fields_at(self._base, finding)
+            return bool(newly_missing) or is_on_newly_hidden_value(finding, pair)
+        lost = list(dict.fromkeys([*hidden, *self._lost_values(pair.name)]))
+        return pair.moved(route_steps(finding.path)) in lost or self._comes_back_with(lost, finding)
 
     def _comes_back_with(self, routes: list[Route], finding: ReportedFinding) -> bool:
         """Return whether the finding comes back when these fields get their base values."""
