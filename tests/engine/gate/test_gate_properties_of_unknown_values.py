@@ -72,11 +72,33 @@ def test_making_a_value_unknown_fixes_nothing(archlint, gate, format, name, form
     assert_nothing_is_fixed(archlint, gate, stack, UNKNOWN_FORMS[format][form](stack, name))
 
 
-@pytest.mark.tier("ci")
-def test_making_a_reference_to_a_resource_unknown_fixes_nothing(archlint, gate):
-    stack = FORMATS["terraform"]
-    hidden = stack["main.tf"].replace("aws_db_instance.orders.address", "var.host") + 'variable "host" {}\n'
-    assert_nothing_is_fixed(archlint, gate, stack, stack | {"main.tf": hidden})
+ENGINE = 'engine                  = "postgres"'
+RETIRED_ENGINE = f'{ENGINE}\n  engine_version = "11.4"'
+OTHER_VALUES = {
+    "host": ("terraform", "aws_db_instance.orders.address", None, "var.unset"),
+    "event source": ("terraform", "aws_sqs_queue.mail.arn", None, "var.unset"),
+    "engine version": ("terraform", ENGINE, RETIRED_ENGINE, RETIRED_ENGINE.replace('"11.4"', "var.unset")),
+    "image tag": ("compose", "postgres:17", "postgres:11", "postgres:${TAG}"),
+    "image": ("compose", "postgres:17", "postgres:11", "${IMAGE}"),
+    "image tag in a chart": ("helm", "postgres:17", "postgres:11", "postgres:${TAG}"),
+    "API version": ("helm", "policy/v1", None, "${VERSION}"),
+}
+"""Values that aren't marked: the format, a text of its stack, and what the base (if it differs) and the head have."""
+
+
+@pytest.mark.tier("ci", one_in=2)
+@pytest.mark.parametrize(("format", "text", "base", "head"), OTHER_VALUES.values(), ids=OTHER_VALUES)
+def test_making_a_reference_or_a_version_unknown_fixes_nothing(gate, format, text, base, head):
+    def stack_with(replacement: str) -> Files:
+        stack = {name: content.replace(text, replacement) for name, content in FORMATS[format].items()}
+        return stack | {"variables.tf": 'variable "unset" {}\n'} if format == "terraform" else stack
+
+    assert stack_with(head) != stack_with(text)
+    commit(render(stack_with(base or text)))
+    write(render(stack_with(head)))
+    blocking = gate()
+    assert gate.report["since"]["fixed"] == []
+    assert blocking or not_judged(gate.report)
 
 
 RISKY_DEFAULTS = {

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 
 def newly_hidden_fields(pair: SystemPair, fields: Mapping[Route, ChangedField]) -> list[Route]:
-    """Return which of these changed fields, all without a known value in the head, a deployment file now hides."""
+    """Return which of these changed fields, all without a complete value in the head, a deployment file now hides."""
     if pair.revisions is None or pair.base_draft is None:
         return []
     lines = _BaseLines(pair)
@@ -33,14 +33,21 @@ def newly_hidden_fields(pair: SystemPair, fields: Mapping[Route, ChangedField]) 
     for route, field in fields.items():
         origin = origins.get(field.base.path) if field.base else None
         line = str(origin) if origin else ""
-        is_marked_unknown = field.head is not None
-        if is_marked_unknown or line in lines.hidden or lines.hides_default(line, route):
+        if _is_marked_unknown(field) or line in lines.hidden or lines.hides_default(line, route):
             hidden.append(route)
         elif line and line not in lines.edited:
             dropped.append(route)
     # A draft has some values only in combination with others, so hiding one of them drops the rest too.
     components = {route[:2] for route in hidden}
     return hidden + [route for route in dropped if route[:2] in components]
+
+
+def _is_marked_unknown(field: ChangedField) -> bool:
+    """Return whether the head has the field with an unknown value, or has the same technology without its version."""
+    if field.head is None:
+        return False
+    product, _, _ = str(field.base.data if field.base else "").partition("@")
+    return not field.head.is_known or field.head.data == product
 
 
 def is_on_newly_hidden_value(finding: ReportedFinding, pair: SystemPair) -> bool:
@@ -87,6 +94,8 @@ class _BaseLines:
         loses_reference = head.is_hidden and bool(base.targets()) and not head.targets()
         if loses_reference or _count_unknowns(head) > _count_unknowns(base):
             self.hidden.add(str(base.origin))
+        if loses_reference:  # a link is located at the resource that makes it
+            self.hidden.add(str(owner))
         if base.part.is_mapping:
             for key in dict(base.items()) | dict(head.items()):
                 self._compare(base.get(key), head if head.is_hidden else head.get(key), owner, (*keys, key))

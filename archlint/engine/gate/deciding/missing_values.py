@@ -88,12 +88,21 @@ class MissingValues:
 
     def _find_hidden_values(self, system: str) -> list[Route]:
         pair = self._matching.pair(system)
-        fields = _fields_without_value(self._causes(system).fields) if pair.revisions else {}
+        changed = self._causes(system).fields if pair.revisions else {}
+        # A technology keeps its name if only its version is unknown.
+        versionless = {route: field for route, field in changed.items() if _loses_version(field)}
+        fields = _fields_without_value(changed) | versionless
         if not fields:
             return []
         from archlint.engine.gate.deciding.hidden_values import newly_hidden_fields
 
         return newly_hidden_fields(pair, fields)
+
+
+def _loses_version(field: ChangedField) -> bool:
+    if field.route[-1] != "technology" or field.base is None or field.head is None:
+        return False
+    return "@" in str(field.base.data) and "@" not in str(field.head.data)
 
 
 def _settings_above_hard_limit(matching: FindingMatches, system: str) -> set[Route]:

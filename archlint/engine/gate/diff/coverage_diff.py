@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cached_property
@@ -112,10 +113,16 @@ class CoverageDiff:
     @cached_property
     def sees_less(self) -> bool:
         """Return whether a part is lost, or another environment is no longer mistaken for production."""
-        if self.lost:
+        if self.lost or self._hides_an_object():
             return True
         # A part that is skipped as expected, such as `wiki-dev`, was still checked as production in the base.
         return not all(map(self._is_unexpectedly_skipped, self._newly_skipped))
+
+    def _hides_an_object(self) -> bool:
+        """Return whether an object vanishes from a file that gets unread lines, as when its `kind` becomes unknown."""
+        known = {unread.part_id for unread in self._base_inventory.unread_inputs}
+        paths = {unread.path for unread in self._head_inventory.unread_inputs if unread.part_id not in known}
+        return bool(paths) and not paths.isdisjoint(map(os.path.realpath, self._vanished_files.values()))
 
     @cached_property
     def vanished(self) -> dict[str, Address]:

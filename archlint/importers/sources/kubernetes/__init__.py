@@ -70,7 +70,8 @@ def _skip_objects_without_kind(sources: Sources, draft: Draft) -> None:
             draft.note("ignored an object that is missing `kind` or `apiVersion`", part.origin)
             reason = "an object has no known `kind` or `apiVersion`"
             name = part["metadata"]["name"].text() or "unnamed"
-            sources.skip(Gap.in_lines(extent_of_values([part["spec"]]), reason, key=name))
+            values = [part[key] for key in ("apiVersion", "kind", "spec") if part[key]]
+            sources.skip(Gap.in_lines(extent_of_values(values), reason, key=name))
 
 
 def _skip_unsupported_kinds(objects: Objects, sources: Sources) -> None:
