@@ -185,7 +185,7 @@ MAY_READ_DRAFTED = {
     "archlint/engine/questions/gaps.py:_questions_on_users": "no unused component is reported in such a system",
     "archlint/engine/reporting/building.py:_shorten_queue_names": "only shortens names in a finished message",
     "archlint/engine/reporting/building.py:_related_places": "skips work that only relocation needs",
-    "archlint/engine/running/subjects.py:mentioned_in": "loads the checks of live manifests",
+    "archlint/engine/running/mentions.py:mentioned_in": "loads the checks of live manifests",
     "archlint/engine/suppression/ignores.py:commented_manifest": "a merged tree has other paths than the text",
     "archlint/engine/system_checks.py:_origins": "skips work if no value has an origin",
     "archlint/analysis/growing/growing_analyses.py:__init__": "copies the released `Analyses.drafted`",
@@ -212,3 +212,19 @@ def test_only_listed_functions_ask_whether_a_whole_system_is_imported() -> None:
                 if isinstance(node, ast.FunctionDef) and any(map(reads_drafted, ast.walk(node))):
                     readers.add(f"{file.as_posix()}:{node.name}")
     assert readers == MAY_READ_DRAFTED.keys()
+
+
+@pytest.mark.tier("ci")
+def test_no_class_of_the_gate_shares_its_name() -> None:
+    """A search for the name then finds it once."""
+    files_by_name: dict[str, list[Path]] = {}
+    for file in (file for file in tracked() if file.suffix == ".py"):
+        for name in re.findall(r"(?m)^ *class _?(\w+)[(:]", text_of(file)):
+            files_by_name.setdefault(name, []).append(file)
+    in_gate = {
+        name: files
+        for name, files in files_by_name.items()
+        if any(file.is_relative_to("archlint/engine/gate") for file in files)
+    }
+    assert in_gate
+    assert {name: files for name, files in in_gate.items() if len(files) > 1} == {}

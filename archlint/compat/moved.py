@@ -370,6 +370,8 @@ MOVED_PACKAGES: dict[str, str] = {
     "archlint.engine.comparing": "archlint.engine.gate",
     "archlint.engine.comparing.accepting": "archlint.engine.gate.suppression",
     "archlint.engine.comparing.accounting": "archlint.engine.gate.file_coverage",
+    "archlint.engine.comparing.edits": "archlint.engine.gate.diff",
+    "archlint.engine.comparing.productions": "archlint.engine.gate.environments",
     "archlint.engine.known_checks": "archlint.engine.registry",
     "archlint.measuring": "archlint.prometheus",
     "archlint.queries.walls": "archlint.queries.bottlenecks",

@@ -67,7 +67,7 @@ def compare_environment(
         unanswered = open_questions(head, other_parents)
         summary = summary._replace(fixed=certain_fixes(summary.fixed, unanswered))
     # 8. Name the errors and faults of the base, and tell the notes that it had too.
-    report = _with_base_problems(report, change).with_notes(_notes_on_unchecked(summary.no_longer_judged))
+    report = _with_base_problems(report, change).with_notes(_notes_on_unchecked(summary.no_longer_checked))
     summary = summary._replace(base_notes=existing_notes(report, change))
     unchecked_loads = change.joined.unchecked if change.joined else ()
     return EnvironmentResult(

@@ -37,7 +37,7 @@ class ChangeSummary(NamedTuple):
     revealed: tuple[ReportedFinding, ...] = ()
     documented: tuple[ReportedFinding, ...] = ()
     accepted_worse: tuple[ReportedFinding, ...] = ()
-    no_longer_judged: tuple[UncheckedFinding, ...] = ()
+    no_longer_checked: tuple[UncheckedFinding, ...] = ()
     edits: Sequence[ListedEdit] = ()
     named_edits: tuple[ListedEdit, ...] = ()
     has_same_systems: bool = False
@@ -110,9 +110,11 @@ class GateResult(NamedTuple):
 def build_report(result: GateResult, revision: Revision, request: Request) -> Report:
     """Return the report of the gate, with its comparison to the base `revision`."""
     has_difference = revision.changed or revision.moved_submodules or result.report.assumptions
+    fields = result.summary._asdict()
     since = Since(
         revision.revision,
-        **result.summary._asdict(),
+        no_longer_judged=fields.pop("no_longer_checked"),
+        **fields,
         files=result.files,
         displaced=result.displaced,
         other_productions=result.other_productions,

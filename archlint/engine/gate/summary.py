@@ -48,7 +48,7 @@ def summarise(head: HeadFindings, report: Report) -> ChangeSummary:
             _as_documented(finding, change) for finding in revealed if new_findings.is_documented(finding)
         ),
         accepted_worse=tuple(finding for finding in report.findings if _is_suppressed_and_worse(finding, new_findings)),
-        no_longer_judged=tuple(_unchecked_findings(change)),
+        no_longer_checked=tuple(_unchecked_findings(change)),
         edits=LazyRows(change.edit_list.all),
         named_edits=tuple(change.edit_list.named()),
         has_same_systems=change.base.has_systems_of(change.head),

@@ -106,7 +106,7 @@ def contribution_of(result: EnvironmentResult) -> list[object]:
         *summary.fixed,
         *summary.revealed,
         *summary.accepted_worse,
-        *(unchecked.finding for unchecked in summary.no_longer_judged),
+        *(unchecked.finding for unchecked in summary.no_longer_checked),
     )
     return [*map(_equality_key, findings), *result.new_notes, *report.faults, *report.source_error_records]
 
@@ -288,7 +288,7 @@ MERGE_RULES: Mapping[str, Callable[[Any, Any], Any]] = {
     "revealed": _union,
     "documented": _union,
     "accepted_worse": _union,
-    "no_longer_judged": _union_of_unchecked,
+    "no_longer_checked": _union_of_unchecked,
     "cautions": _distinct,
     "edits": _merge_edits,
     # Flows and other teams' systems are only compared for the primary environment.

@@ -54,7 +54,7 @@ def _ignores_for(finding: ReportedFinding) -> tuple[NeededIgnore]:
 
 def unchecked_in(comparison: EnvironmentResult) -> Iterator[FileVerdict]:
     """Yield "not checked" for each value on which a check has no verdict, with the file that sets it."""
-    yield from _lost_verdicts(comparison.summary.no_longer_judged)
+    yield from _lost_verdicts(comparison.summary.no_longer_checked)
     yield from _unknown_values(comparison.head_report)
     yield from _unevaluated_cuts(comparison.report)
     yield from _changes_of_undecided_resources(comparison)

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 _Wording = tuple[frozenset[str], str]
 
 
-class _FileIgnores(NamedTuple):
+class _IgnoresByRevision(NamedTuple):
     base: list[WrittenIgnore]
     head: list[WrittenIgnore]
 
@@ -56,11 +56,11 @@ class SuppressionDiff:
         head = [_wording(other) for other in ignores.head if written.get(other.line) is hunk]
         return head.count(_wording(ignore)) > base.count(_wording(ignore))
 
-    def _read_ignores(self, name: str) -> _FileIgnores:
+    def _read_ignores(self, name: str) -> _IgnoresByRevision:
         from archlint.engine.suppression.ignore_syntax import written_ignores
 
         file = self._file(name)
-        return _FileIgnores(list(written_ignores(file.base)), list(written_ignores(file.head)))
+        return _IgnoresByRevision(list(written_ignores(file.base)), list(written_ignores(file.head)))
 
     def is_new_waiver(self, system: str, waiver: Data) -> bool:
         base = self._change.matching.pair(system).base
