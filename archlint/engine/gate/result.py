@@ -1,4 +1,4 @@
-"""The results of the gate's stages, and the only function that builds a report from them."""
+"""The results of the gate's stages, and the function that builds the report from them."""
 
 from __future__ import annotations
 

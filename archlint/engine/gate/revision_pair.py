@@ -80,7 +80,9 @@ class RevisionPair:
 
         self.match: Final = cache(self._match)
         self.matching: Final = self.match(documented_base, self.head)
+        """With the documented base, so what the change only documents counts as existing."""
         self.matching_as_written: Final = self.match(self.base, self.head)
+        """With the base as it is in git."""
         # Both take the name of a system.
         self.causes: Final = cache(self.find_causes)
         self.coverage_diff: Final = cache(

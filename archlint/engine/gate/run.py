@@ -94,8 +94,12 @@ def _compare_default(context: GateContext[Revision], engine: GateEngine) -> _Def
     while True:
         default_context = context.for_environments((), context.sources)
         result = _compare(default_context, engine)
+        # A run with a single manifest just fails on its errors.
         if len(context.sources) > 1 and context.request.stand_in is None:
-            from archlint.engine.gate.teams.broken_manifests import unchecked_citations, without_broken_manifests
+            from archlint.engine.gate.file_coverage.broken_manifests import (
+                unchecked_citations,
+                without_broken_manifests,
+            )
 
             unchecked += unchecked_citations(result, context)
             if readable := without_broken_manifests(result, context):

@@ -88,12 +88,13 @@ def _is_suppressed_and_worse(finding: ReportedFinding, new_findings: NewFindings
 def _unchecked_findings(change: RevisionPair) -> Iterator[UncheckedFinding]:
     """Yield the base warnings and errors that are only gone because a value was removed or relaxed."""
     fixed = change.analysis(FixedFindings)
-    hidden = fixed.gone_with_deleted_or_relaxed
+    restored = fixed.gone_with_deleted_or_relaxed
     missing_a_value = {finding.fingerprint for finding in fixed.no_longer_checked}
-    unchecked = missing_a_value.union(hidden)
+    unchecked = missing_a_value.union(restored)
     gone = [finding for finding in change.matching.unmatched_base if finding.fingerprint in unchecked]
     for finding in distinct_findings(finding for finding in gone if finding.severity >= WARNING):
-        edits = change.edits_that_remove_finding(hidden[finding.fingerprint]) if finding.fingerprint in hidden else ()
+        with_base_values = restored.get(finding.fingerprint)
+        edits = change.edits_that_remove_finding(with_base_values) if with_base_values else ()
         # A finding without harm is a mistake in the manifest, which deleting its line really fixes.
         if edits and not finding.harm:
             continue

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 
 class FixedFindings:
-    """Tells the findings that are fixed from those that are only gone."""
+    """Tells the findings that are fixed from those that are only gone, or no longer checked."""
 
     def __init__(self, change: RevisionPair) -> None:
         self._change = change

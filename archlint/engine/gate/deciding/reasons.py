@@ -53,7 +53,7 @@ class NotNewReason:
     applies: Callable[[ReportedFinding, RevisionPair], bool] | None
     """None for the reason that needs the other parents of a merge. The caller of `why_not_new` decides that one."""
     is_listed: bool = True
-    """Whether reports list it as "Not new". Then only more severe findings of its component count as fixed."""
+    """Whether reports list it as "Not blocking". Then only more severe findings of its component count as fixed."""
     is_rest_of_fixed: bool = False
     """Whether all findings of its component may count as fixed although it is listed."""
     for_changes: bool = False
@@ -89,7 +89,7 @@ def _adds_first_manifest(change: RevisionPair) -> bool:
     return not had_manifests and request.allow_new_ignores
 
 
-def _follows_from_new_facts(finding: ReportedFinding, change: RevisionPair) -> bool:
+def _is_only_documented(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the base files would have had the finding with the facts that the change adds."""
     is_first_live_manifest = change.matching_as_written.pair(finding.system).base_draft is None
     # A finding without harm is a mistake in the manifest itself. It is new, unless the whole manifest is.
@@ -409,7 +409,7 @@ REASONS = (
     # Production had the risk, whatever the change edits.
     NotNewReason("it already exists on the merged branch", None, for_changes=True),
     NotNewReason("the change adds the first manifest", _is_in_first_manifest),
-    NotNewReason("the change only documents an existing risk", _follows_from_new_facts, is_documented=True),
+    NotNewReason("the change only documents an existing risk", _is_only_documented, is_documented=True),
     NotNewReason("only the inferred entry points changed", _follows_from_other_guess),
     # After those above, which show that nothing was repaired. Before those below, which would hide the repair.
     NotNewReason(

@@ -15,7 +15,7 @@ from archlint.engine.gate.context import GateContext
 from archlint.engine.gate.diff.comments import is_edited
 from archlint.engine.gate.environments.merging import contribution_of
 from archlint.engine.gate.file_coverage.deleted_values import deletes_values
-from archlint.engine.gate.file_coverage.open_checks import unchecked_in
+from archlint.engine.gate.file_coverage.partly_checked import unchecked_in
 from archlint.engine.gate.result import EnvironmentResult
 from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
 from archlint.files.errors import UsageError

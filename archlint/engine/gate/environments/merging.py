@@ -154,11 +154,12 @@ def _new_findings_of(
     """Yield the findings that the change adds, suppresses, reveals or makes worse in an additional environment."""
     yield from other.summary.revealed
     yield from other.summary.accepted_worse
+    is_new_environment = pair.before is None
     for finding in (*other.report.unsuppressed, *other.report.newly_accepted):
         # How well the manifest fits is reported only for the primary environment.
         if finding.file in pair.manifests and not finding.harm:
             continue
-        if pair.before is None and _is_inherited(finding, primary.change.match(primary.base, other.head)):
+        if is_new_environment and _is_inherited(finding, primary.change.match(primary.base, other.head)):
             yield replace(
                 finding, suppressed=Suppressed(SUPPRESSOR_NAME, "the existing production environment has it too")
             )

@@ -14,8 +14,8 @@ from archlint.engine.findings.results import FileVerdict
 from archlint.engine.gate.context import GateContext
 from archlint.engine.gate.diff.comments import changes_only_comments
 from archlint.engine.gate.file_coverage.auxiliary_parts import inputs_of_named_sources, lost_parts, reduced_parts
-from archlint.engine.gate.file_coverage.open_checks import partly_checked_files
 from archlint.engine.gate.file_coverage.other_environments import OtherEnvironments
+from archlint.engine.gate.file_coverage.partly_checked import partly_checked_files
 from archlint.engine.gate.file_coverage.unread_files import changes_only_image_tags
 from archlint.engine.gate.file_coverage.unused_files import (
     MODULE_FILES,

@@ -13,7 +13,8 @@ import pytest
 import yaml
 
 from archlint.engine.findings.results import FileVerdict
-from tests.support.gate.cited_code import paste
+from tests.support.gate.cited_code import KEY, PAY, paste
+from tests.support.gate.cited_code import MANIFEST as CITING_MANIFEST
 from tests.support.gate.repository import commit, edit, git, write
 from tests.support.gate.running import FILES, codes, not_judged
 from tests.support.gate.steps import SINCE, WEB, apply, paste_steps, report_of, verdict_in
@@ -24,6 +25,7 @@ pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 CASES = yaml.safe_load((ROOT / "fixtures/gate/incomplete_causes.yaml").read_text(encoding="utf-8"))
 SYSTEMS = yaml.safe_load((ROOT / "fixtures/gate/unread_parts.yaml").read_text(encoding="utf-8"))
 MANIFEST = "archlint: 1\nsystem: {name: shop}\n"
+BLOG = "archlint: 1\nsystem: {name: blog}\nservices:\n  pages: {replicas: 3}\n"
 JOB = 'resource "aws_glue_job" "etl" {}\n'
 DATABASE = 'resource "aws_db_instance" "orders" {\n  engine = "postgres"\n  multi_az = true\n}\n'
 PLUGIN = '''\
@@ -351,6 +353,15 @@ def test_load_that_is_not_followed(incomplete, assert_passes):
     services["s11"]["load"]["peak"] = "200/s"
     write({"archlint.yaml": json.dumps(manifest, indent=1)})
     assert_passes(*SINCE)
+
+
+@follows("broken_manifests.unchecked_citations")
+def test_code_that_a_broken_manifest_cites(incomplete, gate):
+    commit({"archlint.yaml": f"{CITING_MANIFEST}<<<<<<< HEAD\n", "pay.py": PAY, "blog/archlint.yaml": BLOG})
+    edit("pay.py", KEY, "")
+    incomplete(step="archlint check --isolated archlint.yaml")
+    write({"archlint.yaml": CITING_MANIFEST})
+    assert codes(gate()) == ["CHG010"]
 
 
 @follows("configuration_changes.configuration_change")

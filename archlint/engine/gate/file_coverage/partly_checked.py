@@ -63,7 +63,7 @@ def unchecked_in(comparison: EnvironmentResult) -> Iterator[FileVerdict]:
 def _lost_verdicts(unchecked: Iterable[UncheckedFinding]) -> Iterator[FileVerdict]:
     """Yield "not checked" for each base finding whose check now misses a value."""
     for finding in (entry.finding for entry in unchecked if entry.misses_value):
-        reason = f"{finding.code} reported a finding before, but a value it needs is now missing"
+        reason = f"{finding.code} reported a finding before, but a value it needs is now unknown"
         advice = "set that value in the files, or review the change manually"
         part = part_id(os.path.realpath(finding.file), f"{finding.component} {finding.code}")
         yield FileVerdict(finding.file, "not-judged", reason, advice, parts=(part,))
