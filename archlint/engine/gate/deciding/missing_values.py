@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import Route, route_steps
 from archlint.engine.findings.results import THERE
+from archlint.engine.gate.diff.declared_values import no_longer_declared_links
 from archlint.engine.gate.diff.fields import ChangedField, overlap
 from archlint.engine.gate.matching.finding_keys import key_of
 from archlint.engine.suppression.undecided import UnevaluatedPlaces
@@ -55,14 +56,22 @@ class MissingValues:
             return True
         if not self.may_be_undecided(finding):
             return False
+        newly_missing = _missing_fields_at(self._head, finding) - _missing_fields_at(self._base, finding)
         if finding.address is not None:
             from archlint.engine.gate.deciding.hidden_values import is_on_newly_hidden_value
 
             # A trial can't restore the values of a deployed object, so compare what its check misses.
-            newly_missing = _missing_fields_at(self._head, finding) - _missing_fields_at(self._base, finding)
             return bool(newly_missing) or is_on_newly_hidden_value(finding, pair)
+        route = pair.moved(route_steps(finding.path))
         lost = list(dict.fromkeys([*hidden, *self._lost_values(pair.name)]))
-        return pair.moved(route_steps(finding.path)) in lost or self._comes_back_with(lost, finding)
+        # The finding's own values, and a flow's load, need no trial. Other edits may keep it from coming back in one.
+        near = {other[-1] for other in lost if other[:2] == route[:2] or other[0] == "flows"}
+        if route in lost or any(need[-1] in near for need in newly_missing):
+            return True
+        # A link that is only imported is checked less strictly than a declared one.
+        if any(route[: len(link)] == link for link in no_longer_declared_links(pair)):
+            return True
+        return self._comes_back_with(lost, finding)
 
     def _comes_back_with(self, routes: list[Route], finding: ReportedFinding) -> bool:
         """Return whether the finding comes back when these fields get their base values."""

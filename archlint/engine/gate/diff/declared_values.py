@@ -44,6 +44,14 @@ def newly_declared_values(changes: Sequence[ChangedField], pairing: ElementPairi
         yield from _newly_declared_in(link)
 
 
+def no_longer_declared_links(pair: SystemPair) -> set[Route]:
+    """Return the routes of the links that the base manifest declared, and that only the files show now."""
+    if pair.base is None or pair.head is None or pair.revisions is None:
+        return set()
+    declared = {pair.moved(route_steps(route_of(link))) for link in _links_of(pair.base) if not link.is_imported}
+    return declared & {route_steps(route_of(link)) for link in _links_of(pair.head) if link.is_imported}
+
+
 def newly_declared_links(pair: SystemPair) -> Iterator[ChangedField]:
     """Yield the target of each link that only the files showed, and that the manifest now declares too.
 

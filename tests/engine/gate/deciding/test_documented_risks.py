@@ -281,3 +281,4 @@ def test_declaring_a_link_that_the_files_show_documents_its_risk_and_dropping_it
     write({"archlint.yaml": manifest + flow})
     assert gate() == []
     assert gate.report["since"]["fixed"] == []
+    assert [finding["code"] for finding in gate.report["since"]["no_longer_judged"]] == ["PRM190"]
