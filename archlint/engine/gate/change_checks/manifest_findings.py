@@ -96,7 +96,7 @@ class ManifestFindings:
         if with_worst_values is None or change.copies.head_with_base_values is None:
             return
         base_to_worst = change.match(change.copies.head_with_base_values, with_worst_values)
-        for finding in self._new_findings.only_in(with_worst_values):
+        for finding in self._new_findings.only_in_trial(with_worst_values):
             if not base_to_worst.existed_before(finding):
                 yield finding
 
@@ -111,7 +111,7 @@ class ManifestFindings:
         with_base_values = change.copies.head_with_base_values
         if not with_base_values:
             return
-        for finding in self._new_findings.only_in(with_base_values):
+        for finding in self._new_findings.only_in_trial(with_base_values):
             edits = change.edits_that_remove_finding(finding)
             listed, _ = change.edit_list.grouped(edits)[0]
             messages.setdefault(listed, []).append(finding.message)
@@ -146,7 +146,7 @@ class ManifestFindings:
     def _hide_a_risk(self, edits: Sequence[ClassifiedEdit]) -> bool:
         """Return whether reverting these edits together reveals a new warning or error."""
         reverted = self._change.head_with([rollback_of(edit.change, edit.pair) for edit in edits])
-        return reverted is not None and bool(self._new_findings.only_in(reverted))
+        return reverted is not None and bool(self._new_findings.only_in_trial(reverted))
 
     def _run_checks_on(self, listed: ListedEdit, edit: ClassifiedEdit, *arguments: object) -> ChangeCheckRun:
         """Run the checks of changes with these arguments, and return their findings placed at the edited field."""

@@ -42,9 +42,11 @@ class CodeTrials:
         if given:
             control = self.new_findings(given)
             expected = {finding.fingerprint for finding in control or ()}
-            added = [finding for finding in self._new_findings.only_in(trial) if finding.fingerprint not in expected]
+            added = [
+                finding for finding in self._new_findings.only_in_trial(trial) if finding.fingerprint not in expected
+            ]
             return None if control is None else added
-        if findings := self._new_findings.only_in(trial):
+        if findings := self._new_findings.only_in_trial(trial):
             return findings
         # Some safeguards, such as an outbox, block only when an edit weakens them.
         known = {finding.fingerprint for finding in report.findings}

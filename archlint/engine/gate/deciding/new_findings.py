@@ -92,7 +92,7 @@ class NewFindings:
         # `matching` has new measurements in its base too. What only they reveal doesn't block, but is still reported.
         return self.change.matching.newly_affected(finding) or self.change.matching_as_written.newly_affected(finding)
 
-    def only_in(self, trial: RevisionSnapshot) -> list[ReportedFinding]:
+    def only_in_trial(self, trial: RevisionSnapshot) -> list[ReportedFinding]:
         """Return a trial's new warnings and errors, except those that the real change reports or suppresses too."""
         trial_to_head = self.change.match(trial, self.change.head)
         known = set()
@@ -103,8 +103,8 @@ class NewFindings:
             if finding.suppressed or (finding.severity >= WARNING and self.is_new(finding)):
                 known.add(in_trial.fingerprint)
         findings = [finding for finding in self._new_in(trial) if finding.harm and finding.severity >= WARNING]
-        only_in_trial = [finding for finding in findings if finding.fingerprint not in known]
-        return sorted(distinct_findings(only_in_trial), key=by_urgency)
+        unreported = [finding for finding in findings if finding.fingerprint not in known]
+        return sorted(distinct_findings(unreported), key=by_urgency)
 
     def _new_in(self, trial: RevisionSnapshot) -> Iterator[ReportedFinding]:
         """Yield the findings that would be new if the head revision were this trial."""
