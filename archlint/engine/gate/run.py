@@ -45,7 +45,7 @@ class GateEngine(NamedTuple):
 def check_change(context: GateContext[Revision], engine: GateEngine) -> Report:
     """Compare the working tree with the base revision, and return a report in which only new findings count."""
     # 1. Compare the environment that an audit reads. `environment.py` has the stages of each comparison.
-    context, default, broken_manifests, corrections = _compare_default(context, engine)
+    context, default, set_aside, corrections = _compare_default(context, engine)
     # 2. Compare the other environments that the change touches, and merge the results.
     # 3. Give each changed deployment file a verdict.
     if context.revision.commit and any(map(is_live, (*default.base.sources, *context.sources))):
@@ -62,7 +62,7 @@ def check_change(context: GateContext[Revision], engine: GateEngine) -> Report:
     # 4. Add the files that no system reads, and those whose edits were not followed to the end or raise questions.
     coverage = FileCoverage(result.files)
     coverage = coverage.add_if_absent(verdicts_on_unread_files(default, context, coverage.files))
-    coverage = coverage.override((*environments.unchecked, *broken_manifests)).override(environments.primary.unanswered)
+    coverage = coverage.override((*environments.unchecked, *set_aside)).override(environments.primary.unanswered)
     result = result._replace(files=coverage.verdicts)
     # 5. Say how the change alters the way in which it and later changes are checked.
     result = _with_configuration_changes(result, default, context)
@@ -97,12 +97,14 @@ def _compare_default(context: GateContext[Revision], engine: GateEngine) -> _Def
         # A run with a single manifest just fails on its errors.
         if len(context.sources) > 1 and context.request.stand_in is None:
             from archlint.engine.gate.file_coverage.broken_manifests import (
+                broken_manifests,
                 unchecked_citations,
                 without_broken_manifests,
             )
 
-            unchecked += unchecked_citations(result, context)
-            if readable := without_broken_manifests(result, context):
+            broken = broken_manifests(result, context)
+            unchecked += unchecked_citations(broken, context)
+            if readable := without_broken_manifests(broken, context):
                 context = context.with_input(*readable)
                 continue
         check_base = partial(_check_base, default_context, engine)

@@ -13,7 +13,6 @@ from archlint.production.values import Value
 
 if TYPE_CHECKING:
     from archlint.engine.findings.fingerprint import Route
-    from archlint.engine.findings.results import ReportedFinding
     from archlint.engine.gate.diff.fields import ChangedField
     from archlint.engine.gate.matching.systems import SystemPair
     from archlint.production.changes import Revisions
@@ -50,13 +49,9 @@ def _is_marked_unknown(field: ChangedField) -> bool:
     return not field.head.is_known or field.head.data == product
 
 
-def is_on_newly_hidden_value(finding: ReportedFinding, pair: SystemPair) -> bool:
-    """Return whether a base finding points at a line whose value the change hides."""
-    if pair.revisions is None:
-        return False
-    hidden = _BaseLines(pair).hidden
-    lines = [f"{finding.file}:{finding.place.line}", *(f"{other.file}:{other.place.line}" for other in finding.related)]
-    return not hidden.isdisjoint(lines)
+def newly_hidden_lines(pair: SystemPair) -> set[str]:
+    """Return the lines of the base's deployment files, as `file:line`, whose values the change hides."""
+    return set() if pair.revisions is None else _BaseLines(pair).hidden
 
 
 class _BaseLines:

@@ -17,6 +17,7 @@ from archlint.manifest.field_paths import split_route
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report, ReportedFinding
     from archlint.engine.gate.matching.findings import FindingMatches
+    from archlint.engine.gate.matching.systems import SystemPair
     from archlint.engine.gate.revision_pair import RevisionPair
 
 
@@ -31,6 +32,8 @@ class MissingValues:
         self._unevaluated_places = cache(self._find_unevaluated_places)
         self._lost_values = cache(self._find_lost_values)
         self._hidden_values = cache(self._find_hidden_values)
+        self._hidden_lines = cache(_find_hidden_lines)
+        self._undeclared_links = cache(no_longer_declared_links)
 
     def may_be_undecided(self, finding: ReportedFinding) -> bool:
         """Return whether the check misses a value that may decide the finding, even one that the base lacked too."""
@@ -58,10 +61,8 @@ class MissingValues:
             return False
         newly_missing = _missing_fields_at(self._head, finding) - _missing_fields_at(self._base, finding)
         if finding.address is not None:
-            from archlint.engine.gate.deciding.hidden_values import is_on_newly_hidden_value
-
             # A trial can't restore the values of a deployed object, so compare what its check misses.
-            return bool(newly_missing) or is_on_newly_hidden_value(finding, pair)
+            return bool(newly_missing) or not self._hidden_lines(pair).isdisjoint(_lines_of(finding))
         route = pair.moved(route_steps(finding.path))
         lost = list(dict.fromkeys([*hidden, *self._lost_values(pair.name)]))
         # The finding's own values, and a flow's load, need no trial. Other edits may keep it from coming back in one.
@@ -69,7 +70,7 @@ class MissingValues:
         if route in lost or any(need[-1] in near for need in newly_missing):
             return True
         # A link that is only imported is checked less strictly than a declared one.
-        if any(route[: len(link)] == link for link in no_longer_declared_links(pair)):
+        if any(route[: len(link)] == link for link in self._undeclared_links(pair)):
             return True
         return self._comes_back_with(lost, finding)
 
@@ -106,6 +107,16 @@ class MissingValues:
         from archlint.engine.gate.deciding.hidden_values import newly_hidden_fields
 
         return newly_hidden_fields(pair, fields)
+
+
+def _find_hidden_lines(pair: SystemPair) -> set[str]:
+    from archlint.engine.gate.deciding.hidden_values import newly_hidden_lines
+
+    return newly_hidden_lines(pair)
+
+
+def _lines_of(finding: ReportedFinding) -> list[str]:
+    return [f"{finding.file}:{finding.place.line}", *(f"{other.file}:{other.place.line}" for other in finding.related)]
 
 
 def _loses_version(field: ChangedField) -> bool:

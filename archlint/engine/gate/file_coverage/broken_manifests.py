@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.other_systems import UnreadSystem
@@ -22,17 +22,25 @@ if TYPE_CHECKING:
     from archlint.files.revision import Revision
 
 
+def broken_manifests(compared: EnvironmentResult, context: GateContext[Revision]) -> list[DescribedSystem]:
+    """Return the run's own manifests that the change doesn't touch, and that neither snapshot can read."""
+    touched = context.request.others.touched
+    untouched = (
+        DescribedSystem(source) for source in context.sources if not source.is_other and source.name not in touched
+    )
+    return [manifest for manifest in untouched if _is_unread(manifest, compared.head, compared.base)]
+
+
 def without_broken_manifests(
-    compared: EnvironmentResult, context: GateContext[Revision]
+    broken: Sequence[DescribedSystem], context: GateContext[Revision]
 ) -> tuple[Request, list[Source]] | None:
-    """Return the request and the manifests without those that neither snapshot can read, or None if there are none.
+    """Return the request and the manifests without the `broken` ones, or None if there are none.
 
     A run whose manifests are all broken has nothing else to say, so these stay.
     """
     request = context.request
     sources = context.sources
     others = request.others
-    broken = _broken_manifests(compared, context)
     if not broken or len(broken) == sum(not source.is_other for source in sources):
         return None
     broken_files = {manifest.file for manifest in broken}
@@ -45,22 +53,13 @@ def without_broken_manifests(
     return replace(request, others=others), [source for source in sources if source.name not in broken_files]
 
 
-def unchecked_citations(compared: EnvironmentResult, context: GateContext[Revision]) -> Iterator[FileVerdict]:
+def unchecked_citations(broken: Sequence[DescribedSystem], context: GateContext[Revision]) -> Iterator[FileVerdict]:
     """Yield "not checked" for each broken manifest whose cited code the change may edit."""
-    for manifest in _broken_manifests(compared, context):
+    for manifest in broken:
         if changes_cited_code(context.revision, [manifest.source], context.request):
             unread = _why_unread(manifest)
             reason = f"the change may edit code that it cites, but {unread.reason}"
             yield FileVerdict(manifest.file, "not-judged", reason, unread.advice)
-
-
-def _broken_manifests(compared: EnvironmentResult, context: GateContext[Revision]) -> list[DescribedSystem]:
-    """Return the run's own manifests that the change doesn't touch, and that neither snapshot can read."""
-    touched = context.request.others.touched
-    untouched = (
-        DescribedSystem(source) for source in context.sources if not source.is_other and source.name not in touched
-    )
-    return [manifest for manifest in untouched if _is_unread(manifest, compared.head, compared.base)]
 
 
 def _is_unread(manifest: DescribedSystem, *snapshots: RevisionSnapshot) -> bool:
