@@ -483,6 +483,12 @@ class Check:
     rises: tuple[Rise, ...] = ()
     definition: str = field(default="", compare=False)
     """For a custom rule, the text that determines its findings. The gate reports a rule whose definition changes."""
+    core: bool | tuple[str, ...] = False
+    """Whether the selector `CORE` includes the check, or the names of the `rules` that it includes."""
+
+    def is_core(self, rule: str = "") -> bool:
+        """Return whether the selector `CORE` includes the whole check, or this rule of it."""
+        return self.core if isinstance(self.core, bool) else rule in self.core
 
     @property
     def documentation(self) -> str:
@@ -527,6 +533,7 @@ def check(
     asks: OpenField | None = None,
     purpose: str = "",
     rises: tuple[Rise, ...] = (),
+    core: bool | tuple[str, ...] = False,
 ) -> Callable[[F], F]:
     """Return a decorator that declares a function as a check.
 
@@ -567,6 +574,8 @@ def check(
 
     - `rules` maps names to descriptions, for a check that finds several risks. A team can then select or ignore each
       one as `CODE/name`.
+    - `core=True` adds the check to the selector `CORE`, which is for duplicate writes, single points of failure,
+      partition ceilings and data loss. A tuple of names adds only those `rules`.
     - `traits` tell the gate, the questions and the testing of fixes how to treat the check.
     - `limit_kind` is for a check on limits, whose findings name the limit in their `key`.
     - `asks` is a field that the report asks for on this check's behalf.
@@ -582,6 +591,8 @@ def check(
             f"{code}: a cause must be KIND.NAME, where KIND is component, call, target, publisher, broker or system"
         )
     _reject_unknown_traits(code, traits, limit_kind, asks)
+    if not isinstance(core, bool) and not (isinstance(core, tuple) and set(core) <= set(rules or ())):
+        raise ValueError(f"{code}: `core` must be True, False or a tuple of names from `rules`")
     if malformed := [text for text in (name, *(rules or ())) if not _NAME.match(text)]:
         raise ValueError(f"invalid check name {malformed[0]!r}; expected lower-case words joined by hyphens")
 
@@ -616,6 +627,7 @@ def check(
             asks=asks,
             purpose=purpose,
             rises=rises,
+            core=core,
         )
         function.check = declared  # type: ignore[attr-defined]
         if module := sys.modules.get(function.__module__):

@@ -17,6 +17,7 @@ from archlint.checks.index import MODULES
 from archlint.cli.main import group
 from archlint.engine.registration import registry_of
 from archlint.name_words import words_of_name
+from archlint.report.findings.code_notes import _CHANGE_TEMPLATES
 
 ROOT = Path(__file__).resolve().parent.parent
 
@@ -193,3 +194,22 @@ def test_names_in_code_use_plain_words() -> None:
         if (names := {name for name in names_of(ast.parse(path.read_text("utf-8"))) if name.strip("_") in NOT_NAMES})
     }
     assert found == {}
+
+
+# docs/gate.md lists the eight terms that the gate may use.
+JARGON = re.compile(
+    r"\b(origins?|cit(e[sd]?|ations?)|fingerprints?|drafts?|live manifest|blanks?|documented|new work|roles? is"
+    r"|(this|these \S+) parts?|base version|successors?)\b",
+    re.IGNORECASE,
+)
+GATE_SOURCES = [
+    *(ROOT / "archlint/engine/gate").rglob("*.py"),
+    *(ROOT / "checks/changes").rglob("*.py"),
+    *(ROOT / "archlint/report/findings" / f"{name}.py" for name in ("gate_summary", "markdown", "changed_files")),
+]
+
+
+def test_the_gate_prints_no_internal_terms() -> None:
+    texts = [text for path in GATE_SOURCES for text in sentences_of(ast.parse(path.read_text(encoding="utf-8")))]
+    sentences = [re.sub("`[^`]*`", "X", text) for text in (*texts, *_CHANGE_TEMPLATES.values()) if " " in text]
+    assert [sentence for sentence in sentences if JARGON.search(sentence)] == []

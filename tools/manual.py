@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.registry.selection import core_selectors
 from archlint.importers.selection.rules import CONFIGURED, RULES
 from archlint.knowledge.guides.reading import source
 from archlint.report.pages.fields import DocumentedField, manifest_fields, parts_of, route_without_names
@@ -42,11 +43,13 @@ def pages() -> dict[Path, str]:
 def _checks() -> str:
     """The guide to the codes, then a table for each family. A code links to its module, which has its whole page."""
     rows = {code: f"| {code} | {error.name} | error | {error.summary} |" for code, error in MANIFEST_ERRORS.items()}
+    core: list[str] = []
     for check in runpy.run_path(str(Path(__file__).with_name("schemas.py")))["built_in_checks"]():
         module = check.module.removeprefix("archlint.").replace(".", "/")
         severity = check.severity.label + ("" if check.default else ", off by default")
         rows[check.code] = f"| [{check.code}](../../{module}.py) | {check.name} | {severity} | {check.summary} |"
-    lines = [source("codes")]
+        core += core_selectors(check)
+    lines = [source("codes"), f"`CORE` includes {', '.join(sorted(core))}.", ""]
     for family in re.findall(r"^\| `([A-Z]{3})` \|", lines[0], re.MULTILINE):
         lines += [f"## {family}", "", "| Code | Name | Maximum severity | Description |", "|---|---|---|---|"]
         lines += [*(rows[code] for code in sorted(rows) if code.startswith(family)), ""]

@@ -47,6 +47,6 @@ def dropped_constraints(value: CitedValue, base: Locator, drops: Sequence[CodeSp
     for drop in drops:
         # The migration that creates it also drops it, when it is rolled back.
         if drop.file.path != span.file.path and not names.isdisjoint(map(str.lower, drop.tokens)):
-            verdict = CodeVerdict(value.paths[0], "this migration drops the cited index or constraint", span=span)
+            verdict = CodeVerdict(value.paths[0], "this migration drops its index or constraint", span=span)
             yield EditedCitation(value, span, FollowedSpan(span, drop.file, drop), is_related=True, verdict=verdict)
             return

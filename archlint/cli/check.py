@@ -95,7 +95,7 @@ def _as_path_if_manifest(argument: str) -> str:
     multiple=True,
     metavar="CHECKS",
     shell_complete=checks,
-    help="Run only these checks: codes, names, prefixes or ALL.",
+    help="Run only these checks: codes, names, prefixes, CORE or ALL.",
 )
 @click.option("--extend-select", multiple=True, metavar="CHECKS", shell_complete=checks, help="Also run these checks.")
 @click.option("--ignore", multiple=True, metavar="CHECKS", shell_complete=checks, help="Skip these checks.")
@@ -106,6 +106,10 @@ def _as_path_if_manifest(argument: str) -> str:
 @click.option(
     "--fail-on", type=click.Choice(FAIL_LEVELS), default="error", show_default=True,
     help="Exit with 1 on findings of this severity or higher.",
+)  # fmt: skip
+@click.option(
+    "--block", multiple=True, metavar="CHECKS", shell_complete=checks,
+    help="Fail only on these checks, such as CORE, and show other findings as advice.",
 )  # fmt: skip
 @click.option("--exit-zero", is_flag=True, help="Exit with 0 even if there are findings, like --fail-on never.")
 @click.option(
@@ -232,6 +236,7 @@ def command(
         select=select,
         extend_select=extend_select,
         ignore=ignore,
+        block=settings.block(),
         profile=settings.given("profile"),
         overrides=overrides,
         scale_load=scale_load,

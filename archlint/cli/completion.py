@@ -8,7 +8,7 @@ if TYPE_CHECKING:
     import click
     from click.shell_completion import CompletionItem
 
-PREFIXES = ("ALL",)
+_GROUPS = {"ALL": "every check", "CORE": "the core risks"}
 
 
 def checks(context: click.Context, parameter: click.Parameter, typed: str) -> list[CompletionItem]:
@@ -20,7 +20,7 @@ def checks(context: click.Context, parameter: click.Parameter, typed: str) -> li
     earlier, comma, prefix = typed.rpartition(",")
     titles = {check.code: check.name for check in load_registry().checks}
     families = dict.fromkeys(code[:3] for code in titles)
-    names = {**dict.fromkeys(PREFIXES, "every check"), **dict.fromkeys(families, "family"), **titles}
+    names = {**_GROUPS, **dict.fromkeys(families, "family"), **titles}
     return [
         CompletionItem(earlier + comma + name, help=description)
         for name, description in names.items()
@@ -35,7 +35,7 @@ def topics(context: click.Context, parameter: click.Parameter, typed: str) -> li
     from archlint.knowledge.catalogue import Catalogue
     from archlint.knowledge.guides.reading import GUIDES, recipes
 
-    # Three characters or fewer are a family of checks, such as `LAW`, and not a code.
-    codes = [item for item in checks(context, parameter, typed) if len(item.value) > 3]
+    # A selector without digits is a group of checks, such as `LAW`, and not a code.
+    codes = [item for item in checks(context, parameter, typed) if not item.value.isalpha()]
     names = sorted([*Catalogue().slugs(), *GUIDES, *(recipe.topic for recipe in recipes())])
     return codes + [CompletionItem(name) for name in names if name.startswith(typed)]

@@ -15,6 +15,7 @@ OPTIONS_OF_CHECK: Mapping[str, Sequence[str]] = {
     "Blocking changes": (
         "--new-since",
         "--fail-on",
+        "--block",
         "--allow-new-ignores",
         "--fail-on-not-judged",
         "--baseline",

@@ -108,7 +108,7 @@ def group() -> None:
     Get started in a repository:
       archlint check --from auto .    check your deployment files
       archlint init --live            add your load and SLOs
-      archlint check --new-since main --fail-on warning --allow-new-ignores
+      archlint check --new-since main --fail-on warning --allow-new-ignores --block CORE
                                       block a change that adds a risk
     """
 

@@ -32,9 +32,9 @@ COMMAND_LINE = "command line"
 DEFAULT = "default"
 _CURRENT_KEYS = ("format", "output", "technologies", "prices")
 """Keys that --new-since reads from today's configuration: they do not decide findings, or both sides share them."""
-_ADDED_KEYS = ("rules", "technologies", "prices", "exclude", "others", "require-plugins")
+_ADDED_KEYS = ("block", "rules", "technologies", "prices", "exclude", "others", "require-plugins")
 """Keys whose lists add to those of a plugin."""
-_DECIDING_KEYS = ("fail-on", "fail-on-not-judged", "baseline", "require-plugins")
+_DECIDING_KEYS = ("fail-on", "block", "fail-on-not-judged", "baseline", "require-plugins")
 """Keys that decide the verdict, and that only the configuration of the current folder can set."""
 
 _OPTIONS = (
@@ -135,6 +135,18 @@ class RunSettings:
             return Setting("never", COMMAND_LINE)
         return self.setting("fail-on", "fail_on")
 
+    def block(self) -> tuple[str, ...]:
+        """Return the selectors of the checks whose findings can fail the run, or () if all can."""
+        options = self.given("block")
+        if options is None:
+            return self._verdict_config.texts("block")
+        from archlint.engine.registry.selection import split_selectors
+
+        # An unset variable in a CI script must not switch the gate off, or make it stricter.
+        if selectors := split_selectors(options):
+            return selectors
+        raise UsageError("--block needs at least one selector, such as CORE; to block nothing, use --exit-zero")
+
     def outputs(self) -> tuple[Output, ...]:
         """Return the report files to write, from the command line or the configuration."""
         setting = self.setting("output", "outputs")
@@ -215,6 +227,8 @@ class RunSettings:
         if key == "baseline":
             baseline = self.baseline()
             return baseline is not None and os.path.abspath(baseline) == stated.located(stated.value)
+        if key == "block":
+            return set(stated.value) == set(self.block())
         if key == "require-plugins":
             return set(stated.value) <= set(self.setting(key).value or ())
         parameter = key.replace("-", "_")

@@ -39,9 +39,9 @@ def fails_as_unchecked(report: Report, fail_on: str) -> bool:
 
 
 def fails_run(finding: ReportedFinding, fail_on: str) -> bool:
-    """Return whether the finding is not accepted, and at or above the fail level."""
-    if fail_on == "never" or finding.suppressed is not None:
+    """Return whether the finding is at or above the fail level, and neither suppressed nor advice."""
+    if fail_on == "never" or finding.suppressed is not None or finding.fails_at_most is None:
         return False
     from archlint.plugin import Severity  # a command without a report imports no checks
 
-    return finding.severity >= Severity[fail_on.upper()]
+    return min(finding.severity, finding.fails_at_most) >= Severity[fail_on.upper()]

@@ -8,9 +8,9 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from archlint.engine.configuration.settings import CommandLine, SettingsFinder, verify_required_plugins
+from archlint.engine.configuration.settings import CommandLine, SettingsFinder, verify, verify_required_plugins
 from archlint.engine.findings.other_systems import NO_OTHERS, OtherSystems
-from archlint.engine.registry.selection import Layer, split_selectors
+from archlint.engine.registry.selection import Layer, split_selectors, validate_selectors
 from archlint.engine.running.time_limit import CHECK_TIMEOUT
 from archlint.files.discovery import STANDARD_INPUT, Source, may_cite_code, searched_paths
 from archlint.files.tree import DISK, Tree
@@ -73,6 +73,8 @@ class Request:
     select: tuple[str, ...] = ()
     extend_select: tuple[str, ...] = ()
     ignore: tuple[str, ...] = ()
+    block: tuple[str, ...] = ()
+    """The selectors of the checks whose findings can fail the run. Empty means all."""
     profile: str | None = None
     overrides: tuple[str, ...] = ()
     scale_load: str | None = None
@@ -174,5 +176,9 @@ def settings_finder(request: Request, registry: Registry) -> SettingsFinder:
         extend_select=split_selectors(request.extend_select),
         ignore=split_selectors(request.ignore),
     )
+    if request.block:
+        if request.configurations is not None:
+            verify(request.configurations.of_run(), registry)  # first, because its message has the file and line
+        validate_selectors(request.block, registry)
     command_line = CommandLine(layer, request.profile)
     return SettingsFinder(registry, command_line, request.configurations, request.others.settings_from)

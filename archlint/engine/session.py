@@ -211,17 +211,29 @@ def _check_or_compare(
 
         engine = GateEngine(checker_for, partial(try_advised_values, registry=registry), baselines)
         report = check_change(GateContext(request.revision, request, sources, settings_of), engine)
+        if request.block:
+            report = _with_block(report, request, registry)
         if report.summary.error or report.summary.warning:
             from archlint.engine.gate.suppression.suggested_ignores import with_hints
 
             report = with_hints(report)  # last: only now is it known which findings name which others
         return _with_accepted_risks(report, sources, request, linked=None)
     report = _audit(sources, request, settings_of, registry, baselines)
+    if request.block:
+        report = _with_block(report, request, registry)
     if request.others is NO_OTHERS:
         return report
     from archlint.engine.teams.coverage import with_others_named
 
     return with_others_named(report, request.others)
+
+
+def _with_block(report: Report, request: Request, registry: Registry) -> Report:
+    from archlint.engine.reporting.advice import with_replaced_findings, with_unselected_as_advice
+
+    # The gate has attached the replaced findings of each environment.
+    attached = with_replaced_findings(report) if report.since is None else report
+    return with_unselected_as_advice(attached, request.block, registry)
 
 
 def _audit(

@@ -31,7 +31,10 @@ def footer(report: Report, options: RenderOptions, *, wraps: bool = False) -> st
     faults = [paint(line, "error", options.color) for line in lines_of(*map(fault_line, report.faults))]
     if options.quiet:
         return "".join(f"{line}\n" for line in faults)
-    verdict = " ".join([*verdict_of(report, options.fail_on).sentences(), *offer_to_fix(options)])
+    summary = report.summary
+    # Without these counts, "Passed" would seem to contradict the findings above it.
+    counts = severity_counts(summary) + advice_suffix(summary.advice) if summary.advice else ""
+    verdict = " ".join([*verdict_of(report, options.fail_on).sentences(counts), *offer_to_fix(options)])
     lines = [
         *lines_of(*(f"assumed: {assumption}" for assumption in report.assumptions)),
         *faults,
@@ -136,6 +139,11 @@ def severity_counts(summary: Summary, color: bool = False) -> str:
     return ", ".join(
         paint(severity_count(severity, count), severity.label, color) for severity, count in by_severity if count
     )
+
+
+def advice_suffix(count: int, separator: str = "; ") -> str:
+    """Return text such as "; 2 as advice" to follow the counts of findings, or "" if none is advice."""
+    return f"{separator}{count:,} as advice" if count else ""
 
 
 def counts_line(summary: Summary, color: bool = False, *, reason_label: str = "no verdict: ") -> str:

@@ -80,4 +80,5 @@ def _remark_without_failure(report: Report, fail_on: str) -> str:
         return "No service or job was found to check."
     if fail_on == "never" and (summary.error or summary.warning):
         return "Findings don't fail this run (`--fail-on never`)."
-    return "Use `--fail-on warning` to fail on warnings." if summary.warning else ""
+    would_fail = summary.warning and any(exit_codes.fails_run(finding, "warning") for finding in report.findings)
+    return "Use `--fail-on warning` to fail on warnings." if would_fail else ""

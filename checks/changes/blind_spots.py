@@ -9,7 +9,7 @@ from archlint.production.blind_spots import LessStated, LostPart, how_to_paste
 from archlint.production.findings import FileFinding
 
 
-@check("CHG090", "no-longer-read", severity=WARNING, harm=3, when=4)
+@check("CHG090", "no-longer-read", severity=WARNING, core=True, harm=3, when=4)
 def no_longer_read(part: LostPart) -> Iterator[FileFinding]:
     """Part of the production configuration can no longer be read.
 
@@ -81,7 +81,7 @@ def no_longer_read(part: LostPart) -> Iterator[FileFinding]:
     )
 
 
-@check("CHG091", "manifest-hides-a-finding", severity=WARNING, harm=2, when=3)
+@check("CHG091", "manifest-hides-a-finding", severity=WARNING, core=True, harm=2, when=3)
 def manifest_hides_a_finding(manifest: LessStated) -> Iterator[FileFinding]:
     """A manifest edit hides a finding instead of fixing it.
 

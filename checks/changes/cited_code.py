@@ -13,12 +13,12 @@ from archlint.production.findings import FileFinding
 
 _EDITS = {
     "removed": "was removed",
-    "weakened": "was cut",
+    "weakened": "was weakened",
     "replaced": "has another number",
 }
 
 
-@check("CHG010", "cited-code-changed", severity=WARNING, harm=3, when=3, traits=(Trait.NOT_IGNORABLE,))
+@check("CHG010", "cited-code-changed", severity=WARNING, core=True, harm=3, when=3, traits=(Trait.NOT_IGNORABLE,))
 def cited_code_changed(code: ChangedCode) -> Iterator[FileFinding]:
     """A change breaks a safeguard in cited code, or replaces its number.
 
@@ -109,7 +109,7 @@ def _ways_to_match(code: ChangedCode) -> Fix:
     )
 
 
-@check("CHG011", "uncited-code", severity=WARNING, harm=4, when=3)
+@check("CHG011", "uncited-code", severity=WARNING, core=True, harm=4, when=3)
 def uncited_code(write: UncitedPayment) -> Iterator[FileFinding]:
     """A change lets a retry duplicate a payment, or a write whose idempotency key differs between attempts.
 
@@ -182,6 +182,7 @@ def uncited_code(write: UncitedPayment) -> Iterator[FileFinding]:
         at=write.at,
         summary=summary,
         message=f"{call} {problem}, so it may {harm} after a lost response ({write.reason}, {write.retried_at})",
-        remedy=f"{fix} Then add the call to the manifest, and cite its `idempotency` as `read {write.citation}`.",
+        remedy=f"{fix} Then add the call to the manifest, with `read {write.citation}` for its `idempotency` "
+        "under `origins`.",
         related=tuple(related),
     )

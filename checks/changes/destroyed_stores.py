@@ -30,7 +30,7 @@ from archlint.production.stores import Store, store_at
 from archlint.production.values import plain
 
 
-@check("CHG001", "store-destroyed", severity=WARNING, harm=5, when=3, traits=(Trait.LOSES_DATA,))
+@check("CHG001", "store-destroyed", severity=WARNING, core=True, harm=5, when=3, traits=(Trait.LOSES_DATA,))
 def store_destroyed(change: Change[Object | Resource] | EditedField, revisions: Revisions) -> Iterator[FileFinding]:
     """A change deletes stored data, or replaces a datastore with an empty one.
 

@@ -23,6 +23,7 @@ _PRIVATE_DOMAINS = (".svc", ".cluster.local", ".internal", ".flycast")
     "CHG009",
     "link-lost",
     severity=WARNING,
+    core=("service", "mount"),
     harm=4,
     when=4,
     rules={

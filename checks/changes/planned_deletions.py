@@ -13,7 +13,7 @@ from archlint.production.naming import short_list
 from archlint.production.stores import store_at
 
 
-@check("CHG002", "plan-destroys-store", severity=WARNING, harm=5, when=3, traits=(Trait.LOSES_DATA,))
+@check("CHG002", "plan-destroys-store", severity=WARNING, core=True, harm=5, when=3, traits=(Trait.LOSES_DATA,))
 def plan_destroys_store(production: Production) -> Iterator[FileFinding]:
     """A Terraform plan deletes or replaces a datastore.
 

@@ -15,7 +15,7 @@ from archlint.production.resources import Resource
 from archlint.production.stores import Store, store_at
 
 
-@check("CHG006", "safeguard-removed", severity=WARNING, harm=5, when=1, traits=(Trait.WEAKENING,))
+@check("CHG006", "safeguard-removed", severity=WARNING, core=True, harm=5, when=1, traits=(Trait.WEAKENING,))
 def safeguard_removed(change: Change[Resource], revisions: Revisions) -> Iterator[FileFinding]:
     """A change removes deletion protection from a datastore.
 

@@ -65,6 +65,7 @@ _CONFIRM = "Verify this before you deploy"
     "CHG008",
     "unproven-cut",
     severity=INFO,
+    core=True,
     harm=3,
     when=3,
     rules={"lower-limit": "a sharply reduced limit", "lost-support": "a resource that is stopped, deleted or moved"},

@@ -55,7 +55,7 @@ _NOTIFICATION_TYPES = ("_sns_topic", "_action_group", "_notification_channel", "
 _KEYS_OF_VOLUMES = ("persistentVolumeClaim", "mounts", "volumes")
 
 
-@check("CHG007", "safeguard-weakened", severity=WARNING, harm=3, when=3, traits=(Trait.WEAKENING,))
+@check("CHG007", "safeguard-weakened", severity=WARNING, core=True, harm=3, when=3, traits=(Trait.WEAKENING,))
 def safeguard_weakened(change: Revisions | EditedField) -> Iterator[FileFinding]:
     """A change weakens a safeguard.
 

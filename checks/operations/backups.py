@@ -33,7 +33,7 @@ from archlint.plugin import (
 _POINT_IN_TIME = "backup.point_in_time: 5m"
 
 
-@check("OPS010", "no-backup", severity=ERROR, harm=5, when=2, rises=(Rise(2, WARNING, ERROR),))
+@check("OPS010", "no-backup", severity=ERROR, core=True, harm=5, when=2, rises=(Rise(2, WARNING, ERROR),))
 def no_backup(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     """A database has no backup, so deleted data can't be restored.
 

@@ -63,6 +63,7 @@ def _has_bounded_buffer(edge: Item) -> bool:
     "OPS043",
     "buffer-shorter-than-outage",
     severity=ERROR,
+    core=True,
     applies=_has_bounded_buffer,
     mentions=("via", "on_failure", "buffer", "max_length", "max_size", "settings"),
     harm=5,

@@ -90,6 +90,7 @@ def _has_dead_letters(consume: Consume) -> bool:
     "OPS080",
     "dead-letter-missing",
     severity=ERROR,
+    core=("one-delivery", "skipped-records"),
     harm=3,
     when=3,
     rules={

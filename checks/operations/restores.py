@@ -132,6 +132,7 @@ def backup_unproven(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     "OPS012",
     "backup-in-the-same-failure-domain",
     severity=ERROR,
+    core=True,
     applies=states_backup,
     harm=5,
     when=1,

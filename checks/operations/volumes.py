@@ -25,6 +25,7 @@ from archlint.plugin import (
     "OPS015",
     "data-lost-with-its-instance",
     severity=WARNING,
+    core=True,
     mentions=("disk.persistent",),
     harm=5,
     when=3,

@@ -39,6 +39,7 @@ def _is_hedged(call: Call) -> bool:
     "PAT060",
     "hedged-write",
     severity=ERROR,
+    core=True,
     applies=_is_hedged,
     subsumes=("PRM070",),
     mentions=("hedge",),

@@ -37,6 +37,7 @@ from archlint.system.elements import patterns_of
     "PAT010",
     "outbox-incomplete",
     severity=ERROR,
+    core=True,
     states=("via",),
     applies=lambda publish: publish.is_relayed,
     harm=5,

@@ -225,6 +225,7 @@ def _reservation_expires(transaction: Transaction, step: Any) -> bool:
     "PAT022",
     "saga-step-not-idempotent",
     severity=ERROR,
+    core=True,
     subsumes=("PRM070", "PRM072"),
     applies=_is_saga,
     harm=5,

@@ -35,7 +35,16 @@ def _has_shadows(system: System) -> bool:
     return bool(system.manifest.shadow)
 
 
-@check("PAT150", "shadow-with-side-effects", severity=ERROR, applies=_has_shadows, mentions=("shadow",), harm=5, when=4)
+@check(
+    "PAT150",
+    "shadow-with-side-effects",
+    severity=ERROR,
+    core=True,
+    applies=_has_shadows,
+    mentions=("shadow",),
+    harm=5,
+    when=4,
+)
 def shadow_with_side_effects(system: System, analyses: Analyses) -> Iterator[Finding]:
     """Shadow traffic has real side effects, so writes happen twice.
 

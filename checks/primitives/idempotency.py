@@ -36,6 +36,7 @@ _RISES = (
     "PRM070",
     "retry-without-idempotency",
     severity=ERROR,
+    core=True,
     applies=may_change_something,
     hides=("PRM073",),
     harm=5,
@@ -146,7 +147,7 @@ def retry_without_idempotency(call: Call, analyses: Analyses) -> Iterator[Findin
     yield from worst_by_key.values()
 
 
-@check("PRM072", "duplicate-delivery-unhandled", severity=ERROR, harm=5, when=3, rises=_RISES)
+@check("PRM072", "duplicate-delivery-unhandled", severity=ERROR, core=True, harm=5, when=3, rises=_RISES)
 def duplicate_delivery_unhandled(consume: Consume, analyses: Analyses) -> Iterator[Finding]:
     """A redelivered message may be processed twice.
 

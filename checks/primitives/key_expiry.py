@@ -50,6 +50,7 @@ _USUAL_DELIVERIES = 10
     "PRM071",
     "idempotency-window-too-short",
     severity=WARNING,
+    core=True,
     applies=lambda item: key_window(item) is not None,
     mentions=("ttl", "idempotency"),
     harm=5,

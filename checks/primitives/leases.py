@@ -128,6 +128,7 @@ class _ProcessingTime(NamedTuple):
     "PRM074",
     "work-outlives-its-lease",
     severity=ERROR,
+    core=True,
     applies=lambda claim: not isinstance(claim, Service) or _is_late_worker_on_redis(claim),
     subsumes=("LIM001", "LIM002", "LIM003"),
     mentions=("consumes", "jobs", "locks", "settings"),

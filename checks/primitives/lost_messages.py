@@ -48,6 +48,7 @@ if TYPE_CHECKING:
     "PRM076",
     "accepted-messages-are-lost",
     severity=WARNING,
+    core=True,
     mentions=("acks", "on_failure", "durability", "retention", "max_age", "max_deliveries"),
     harm=4,
     when=2,

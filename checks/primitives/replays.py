@@ -250,6 +250,7 @@ def infinite_retention(topic: Topic, analyses: Analyses) -> Iterator[Finding]:
     "PRM032",
     "messages-expire-before-they-may-be-late",
     severity=ERROR,
+    core=True,
     applies=lambda consume: consume.topic is not None,
     mentions=("max_lag", "peak_lag", "slo.completion"),
     asks="slo.completion",

@@ -406,6 +406,7 @@ def _is_written_in_one_region(store: Datastore, writers: list[Call], analyses: A
     "PRM140",
     "acknowledged-write-not-durable",
     severity=ERROR,
+    core=True,
     states=("durability", "settings"),
     harm=5,
     when=2,

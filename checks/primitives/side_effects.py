@@ -66,6 +66,7 @@ def _goes_to_external(call: Call) -> bool:
     "PRM073",
     "side-effect-before-durable-write",
     severity=ERROR,
+    core=True,
     applies=_has_external_effect,
     mentions=("externals",),
     harm=5,

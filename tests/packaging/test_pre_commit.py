@@ -19,6 +19,7 @@ from archlint.files.discovery import is_manifest
 from tests.support.gate.cited_code import KEY, MANIFEST, PAY
 from tests.support.packaging.pre_commit import (
     ALL,
+    CORE_RISK,
     RISKY,
     SAFE,
     Repository,
@@ -170,9 +171,12 @@ def test_the_hook_in_the_readme_works_as_written(archlint: Repository, tmp_path:
     assert loaded(configuration)["repos"][0]["rev"] == archlint.git("rev-parse", "HEAD")
     safe = shop.commit({"archlint.yaml": SAFE})
     assert (safe.returncode, outcome(safe.stdout)) == (0, "Passed"), safe.stdout
-    risky = shop.commit({"archlint.yaml": RISKY})
+    risky = shop.commit({"archlint.yaml": CORE_RISK})
     assert (risky.returncode, outcome(risky.stdout), shop.commits) == (1, "Failed", 1), risky.stdout
-    assert "LAW020" in risky.stdout
+    assert "PRM070" in risky.stdout
+    advised = shop.commit({"archlint.yaml": RISKY})
+    assert (advised.returncode, shop.commits) == (0, 2), advised.stdout
+    assert "LAW020" in advised.stdout
 
 
 def test_a_risky_manifest_stops_the_commit(user: User) -> None:

@@ -27,6 +27,7 @@ import yaml
 from junitparser import JUnitXml
 
 from archlint.version import VERSION
+from tests.support.packaging.pre_commit import CORE_RISK
 from tests.support.packaging.recipes import (
     ACTION,
     BASH,
@@ -375,7 +376,7 @@ def change(tmp_path: Path) -> Path:
     git = ["git", "-C", str(folder), "-c", "user.name=a", "-c", "user.email=a@example.org"]
     for command in ("add archlint.yaml", "commit -qm one", "update-ref refs/remotes/origin/main HEAD"):
         subprocess.run([*git, *command.split()], check=True)
-    (folder / "archlint.yaml").write_text(STATES["risky"], encoding="utf-8")
+    (folder / "archlint.yaml").write_text(CORE_RISK, encoding="utf-8")
     subprocess.run([*git, "commit", "-qam", "two"], check=True)
     return folder
 
@@ -409,7 +410,8 @@ def test_a_pull_request_has_one_comment(change: Path, host: Any, machine: Machin
 def test_the_template_is_the_recipe() -> None:
     template = TEMPLATES["gitlab.yml"]
     recipe = RECIPES["gitlab with a comment"]
-    assert gitlab_job(template) == gitlab_job(recipe)
+    # Projects include the template, so it must keep blocking what it did.
+    assert gitlab_job(template) == gitlab_job(recipe.replace(" --block CORE", ""))
     assert list(yaml.safe_load(template)) == ["archlint"]  # it includes nothing, so a copy of it works
 
 
@@ -435,7 +437,9 @@ def test_a_merge_request_has_a_comment(change: Path, host: Any, machine: Machine
 def test_a_merge_request_accepts_a_risk_unless_it_is_from_a_fork(
     project: str, code: int, said: str, change: Path, host: Any, machine: Machine, tmp_path: Path
 ) -> None:
-    (change / "archlint.yaml").write_text(RISKY.rstrip() + "  # archlint: ignore[LAW020] a trial\n", encoding="utf-8")
+    (change / "archlint.yaml").write_text(
+        CORE_RISK.rstrip() + "  # archlint: ignore[PRM070] a trial\n", encoding="utf-8"
+    )
     job = gitlab_job(RECIPES["gitlab with a comment"])
     there = with_host(machine, host, tmp_path)
     projects = {"CI_MERGE_REQUEST_PROJECT_ID": "42", "CI_MERGE_REQUEST_SOURCE_PROJECT_ID": project}

@@ -37,7 +37,7 @@ def command(context: click.Context, /, output: str | None, **_: Any) -> int:
     from archlint.report.links import with_links
 
     with progress("computing"):
-        report = run(replace(request, tries_fixes=True))
+        report = run(replace(request, tries_fixes=True, block=settings.block()))
         if (manual := settings.manual()) is not None:
             report = with_links(report, manual)
         shown = replace(report, assumptions=(*report.assumptions, *all_estimates(workspace.analyses.own_systems)))

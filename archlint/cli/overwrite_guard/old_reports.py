@@ -88,7 +88,7 @@ _FIRST_LINE = re.compile(
     # Findings and headings
     rf".+:\d+:\d+: {_SEVERITY} (?:{_CODE}|not-shown-safe)|.+ {_CODE}\["
     r"|Read .+: [\d,]+ files?, |(?:For information|Missing information|File roles) \(|Other questions"
-    r"|Missing information [A-Z]"
+    r"|Missing information:? \S"
     r"|No more questions|Questions may (?:follow once|be missing,) |The selected checks raise no "
     # What a change suppresses, relaxes or edits
     r"|(?:Suppressed|Suppressed earlier, but now worse|Extended|Expired|Not blocking): |This change "

@@ -16,7 +16,7 @@ from archlint.files.files import Files
 from archlint.manifest.text.decoding import decode_text
 from archlint.records import replace
 
-_SINGLE_CHOICE_KEYS = ("select", "profile", "fail-on", "baseline", "env")
+_SINGLE_CHOICE_KEYS = ("select", "block", "profile", "fail-on", "baseline", "env")
 _COLLECTION_KEYS = ("ignore", "exclude", "per-file-ignores", "severity", "checks", "roles", "applications")
 _STRICT_VALUES = {"profile": ("strict",), "fail-on": ("warning", "info"), "severity": ("error",), "roles": ("deploys",)}
 """Values that hide no finding."""
@@ -34,7 +34,8 @@ def without_added_suppressions(file: ConfigurationFile, base_files: Files) -> Co
         data[key] = _common_entries(data[key], old.get(key), _STRICT_VALUES.get(key, ()))
     for key in _SINGLE_CHOICE_KEYS:
         has_valid_old_value = key in old and not any(mistakes({key: old[key]}))
-        if has_valid_old_value and key == "select":  # selecting more checks hides nothing
+        has_old_selectors = has_valid_old_value and (key == "select" or (key == "block" and old[key]))
+        if has_old_selectors:  # selecting more checks hides nothing
             data[key] = [*old[key], *data.get(key, ())]
         elif has_valid_old_value:
             data[key] = old[key]
@@ -88,6 +89,9 @@ def without_unknown_selectors(file: ConfigurationFile, registry: Registry) -> Co
         data[key] = known_selectors(data[key])
     if not data.get("select"):
         data.pop("select", None)
+    # A misspelt selector may have meant any check, so all of them block.
+    if not data.get("block") or known_selectors(data["block"]) != data["block"]:
+        data.pop("block", None)
     if "severity" in data:
         data["severity"] = {selector: data["severity"][selector] for selector in known_selectors(data["severity"])}
     if "per-file-ignores" in data:

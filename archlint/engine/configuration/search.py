@@ -73,6 +73,10 @@ class Configuration:
         team_values = [setting for setting in values if not setting.file.plugin]
         return [*(setting for setting in values if setting.file.plugin), *team_values[-1:]]
 
+    def texts(self, key: str) -> tuple[str, ...]:
+        """Return the strings in the `lists` of a key."""
+        return tuple(text for setting in self.lists(key) for text in setting.texts)
+
     def paths(self, key: str) -> list[str]:
         """Return the absolute paths in the `lists` of a key, each once."""
         return list(dict.fromkeys(setting.located(text) for setting in self.lists(key) for text in setting.texts))

@@ -13,6 +13,7 @@ from archlint.engine.registry.selection import (
     ALL,
     Layer,
     best_selector_weight,
+    omitted_checks,
     rules_left_out,
     selected,
     selector_problem,
@@ -48,7 +49,8 @@ class Settings:
     """The checks, profile, options and severities for one manifest.
 
     `options` are by code, and `severities` by code and rule; both hold only what is configured. The empty rule means
-    findings without a rule. `left_out` are the rules of `checks` that are not selected.
+    findings without a rule. `left_out` are the rules of `checks` that are not selected. `omitted_subjects` are
+    the subjects of the checks that a `select` leaves out, but that nobody has ignored.
     """
 
     checks: tuple[Check, ...]
@@ -56,6 +58,7 @@ class Settings:
     options: Mapping[str, Options] = field(default_factory=dict)
     severities: Mapping[tuple[str, str], Severity] = field(default_factory=dict)
     left_out: frozenset[tuple[str, str]] = frozenset()
+    omitted_subjects: frozenset[str] = frozenset()
     codes: frozenset[str] = field(default=frozenset(), compare=False)
 
     def __post_init__(self) -> None:
@@ -130,6 +133,7 @@ class SettingsFinder:
         return Settings(
             checks=checks,
             left_out=rules_left_out(checks, layers),
+            omitted_subjects=frozenset(check.subject for check in omitted_checks(self._registry, layers)),
             profile=self.command_line.profile or (profile.value if profile else DEFAULT_PROFILE),
             options=_merge_options(configuration, self._registry),
             severities=_configured_severities(configuration, self._registry),
@@ -202,10 +206,12 @@ def verify_required_plugins(configuration: Configuration, registry: Registry) ->
 
 def _selector_and_option_mistakes(configuration: Configuration, registry: Registry) -> Iterator[Mistake]:
     """Yield the mistakes in the selectors, severities and options of a configuration that has one file."""
-    for key in ("select", "extend-select", "ignore"):
+    for key in ("select", "extend-select", "ignore", "block"):
         setting = configuration.stated(key)
         if setting:
             yield from _unknown_selectors(setting, registry)
+    if (block := configuration.stated("block")) and not block.value:
+        yield Mistake(block.path, '`block` needs at least one selector; to block nothing, set `fail-on = "never"`')
     for setting in configuration.entries("per-file-ignores").values():
         yield from _unknown_selectors(setting, registry)
     for selector, setting in configuration.entries("severity").items():

@@ -19,8 +19,8 @@ _MASKED_NAME = re.compile(r"\*(?:[-/.](?:\*|\d+))+")
 
 def cause_key(finding: ReportedFinding) -> Hashable:
     """Return a key that is equal for findings with the same check, cause, severity and fix."""
-    # Severities stay apart, so that a group never hides an error behind a warning.
-    return finding.code, finding.cause, finding.severity, general_fix(finding)
+    # A group never hides an error behind a warning, or a finding that blocks behind advice.
+    return finding.code, finding.cause, finding.severity, finding.fails_at_most, general_fix(finding)
 
 
 def similarity_key(finding: ReportedFinding) -> Hashable:

@@ -76,5 +76,5 @@ class ListedEdit:
         if self.before is None:
             return f"{subject} is now {self.after}{origin}"
         if self.before == self.after:
-            return f"{subject} is still {self.after}, but its origin is now `{self.origin}`"
+            return f"{subject} is still {self.after}, but `origins` now says `{self.origin}`"
         return f"{subject} changes from {self.before} to {self.after}{origin}"

@@ -131,6 +131,10 @@ def _decided(report: Report, new_findings: NewFindings, baselines: Sequence[Base
         ]
         suppressors = [*matches, *suppressors]
     report = suppressed(report, suppressors)
+    if change.context.request.block:
+        from archlint.engine.reporting.advice import with_replaced_findings
+
+        report = with_replaced_findings(report)  # here, because merging keeps only one environment's subsumed findings
     report = replace(report, findings=tuple(explained(finding, new_findings) for finding in report.findings))
     if not report.summary.error and not report.summary.warning:
         return report

@@ -172,7 +172,7 @@ def _with_other_systems(result: GateResult, default: EnvironmentResult, request:
     if result.other_productions and request.others.read:
         names = listed_names(pair.name for pair in result.other_productions)
         report = report.with_notes(
-            [Note(f"checked {names} without other systems, which link only to the first environment")]
+            [Note(f"checked {names} without other systems, which only the main production environment links to")]
         )
     verdicts = (FileVerdict(unread.name, "not-judged", unread.reason, unread.advice) for unread in default.needed)
     return result._replace(report=report, files=(*result.files, *verdicts))

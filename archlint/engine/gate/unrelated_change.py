@@ -142,7 +142,7 @@ def _settings_load(request: Request, revision: Revision, configurations: Sequenc
     An upgrade, or new arguments of the hook, can break these without a change of their files.
     """
     has_plugins = any(entry.distribution != BUILT_IN for entry in find_entry_points())
-    has_options = bool(request.select or request.extend_select or request.ignore or request.rules)
+    has_options = bool(request.select or request.extend_select or request.ignore or request.block or request.rules)
     if not has_plugins and not has_options and not any(configuration.files for configuration in configurations):
         return True
     registry = _registry(request, revision)

@@ -130,11 +130,11 @@ class LiveSystem:
             other = replacing.get((finding.code, finding.system, finding.component))
             if other is None:
                 remaining.append(finding)
-            elif finding.code in checks[other.code].hides:
-                # This is a separate risk, so it reappears if the other finding is suppressed.
-                subsumed.append(replace(finding, hidden_by=((other.code, other.system, other.path),)))
-            else:
-                subsumed.append(finding)
+                continue
+            replaced_by = ((other.code, other.system, other.path),)
+            # A separate risk reappears if the other finding is suppressed.
+            hidden_by = replaced_by if finding.code in checks[other.code].hides else finding.hidden_by
+            subsumed.append(replace(finding, replaced_by=replaced_by, hidden_by=hidden_by))
         return replace(report, findings=tuple(remaining), subsumed=tuple(subsumed))
 
 

@@ -15,9 +15,13 @@ from archlint.plugin import Check
 from archlint.records import dataclass
 
 ALL = "ALL"
+CORE = "CORE"
+"""Selects the checks that declare `core`. A code prefix has at most three letters, so it can't be mistaken for one."""
 _PREFIX = r"[A-Z]{1,3}[0-9]{0,2}\Z"
 _EXACT_WEIGHT = 100
 """The weight of a full code or a slug: more than the length of any prefix."""
+_CORE_WEIGHT = 3
+"""That of a category such as `LIM`, so `ignore` wins whichever of the two it names."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,7 +61,7 @@ def selected(registry: Registry, layers: Iterable[Layer]) -> tuple[Check, ...]:
     if keeps_defaults and not selectors:
         return tuple(check for check in registry.checks if check.default)
     # Selectors name few of the checks, and only these need the weights.
-    beginnings = tuple("" if selector == ALL else selector.partition("/")[0] for selector in selectors)
+    beginnings = tuple("" if selector in (ALL, CORE) else selector.partition("/")[0] for selector in selectors)
 
     def runs(check: Check) -> bool:
         if check.code.startswith(beginnings) or check.name in beginnings:
@@ -71,6 +75,15 @@ def rules_left_out(checks: Iterable[Check], layers: Sequence[Layer]) -> frozense
     """Return the code and the rule name of each rule of these checks that the layers do not select."""
     rules = ((check, rule) for check in checks for rule in check.rules)
     return frozenset((check.code, rule) for check, rule in rules if not is_selected(check, layers, rule))
+
+
+def omitted_checks(registry: Registry, layers: Sequence[Layer]) -> tuple[Check, ...]:
+    """Return the checks that don't run only because a `select` leaves them out, and not because they are ignored."""
+    if all(layer.select is None for layer in layers):
+        return ()
+    only_ignores = [Layer(ignore=layer.ignore) for layer in layers]
+    not_ignored = (check for check in registry.checks if is_selected(check, only_ignores))
+    return tuple(check for check in not_ignored if not is_selected(check, layers))
 
 
 def is_selected(check: Check, layers: Iterable[Layer], rule: str = "") -> bool:
@@ -106,6 +119,8 @@ def selector_weight(check: Check, selector: str, rule: str = "") -> int | None:
     """
     if selector == ALL:
         return 0
+    if selector == CORE:
+        return _CORE_WEIGHT if check.is_core(rule) else None
     if selector in (check.code, check.name):
         return _EXACT_WEIGHT
     if rule and selector in (f"{check.code}/{rule}", f"{check.name}/{rule}"):
@@ -115,9 +130,16 @@ def selector_weight(check: Check, selector: str, rule: str = "") -> int | None:
     return None
 
 
+def core_selectors(check: Check) -> list[str]:
+    """Return the parts of a check that `CORE` includes: its code, some of its rules, or nothing."""
+    if check.is_core():
+        return [check.code]
+    return [f"{check.code}/{rule}" for rule in check.rules if check.is_core(rule)]
+
+
 def selector_problem(selector: str, registry: Registry) -> str | None:
     """Return an error message with a suggestion if the selector matches no check. Otherwise return None."""
-    if selector == ALL or registry.find(selector) or registry.find_rule(selector):
+    if selector in (ALL, CORE) or registry.find(selector) or registry.find_rule(selector):
         return None
     codes = (*(check.code for check in registry.checks), *MANIFEST_ERRORS)
     if re.match(_PREFIX, selector) and any(code.startswith(selector) for code in codes):
@@ -129,6 +151,6 @@ def selector_problem(selector: str, registry: Registry) -> str | None:
             f"plugin {fault.name} from {fault.distribution} failed: {fault.message}" for fault in registry.faults
         )
         return f"no check matches the selector `{selector}`; {'; '.join(failures)}"
-    suggestion = registry.suggest(selector)
+    suggestion = selector.upper() if selector.upper() in (ALL, CORE) else registry.suggest(selector)
     hint = f"; did you mean `{suggestion}`?" if suggestion else ""
     return f"no check matches the selector `{selector}`{hint}"

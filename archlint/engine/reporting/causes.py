@@ -200,6 +200,7 @@ def recount_findings(summary: Summary, findings: Sequence[ReportedFinding]) -> S
         warning=counts[Severity.WARNING],
         info=counts[Severity.INFO],
         suppressed=len(findings) - len(unsuppressed),
+        advice=len([finding for finding in distinct if finding.fails_at_most is None and finding.is_advice]),
     )
 
 
@@ -211,7 +212,9 @@ def repeats_by_main_finding(findings: Sequence[ReportedFinding]) -> _Repeats:
     def precedence(finding: ReportedFinding) -> tuple[object, ...]:
         """Return a sort key that puts the most severe findings first, and among them the root causes."""
         is_root = (finding.system, finding.path) in root_causes or finding.covers
-        return -finding.severity, not is_root, by_urgency(finding)
+        # Advice never hides a warning that blocks.
+        can_block = finding.fails_at_most is not None and finding.severity > Severity.INFO
+        return not can_block, -finding.severity, not is_root, by_urgency(finding)
 
     candidates.sort(key=precedence)
     main_by_cause: dict[Cause, ReportedFinding] = {}

@@ -111,6 +111,7 @@ def check_of(
         function=run,
         options=_options_class(rule.get("options", {})),
         default=rule.get("default", True),
+        core=rule.get("core", False),
         module=__name__,
         definition=" ".join(repr([rule.get(key) for key in ("select", "where", "condition", "options")]).split()),
     )

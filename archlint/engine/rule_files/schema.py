@@ -61,6 +61,7 @@ _RULE = _object_schema(
         "remedy": _string_schema("How to fix the finding."),
         "summary": _string_schema("What the rule finds, in one sentence."),
         "default": {"type": "boolean", "description": "If false, the rule only runs when selected."},
+        "core": {"type": "boolean", "description": "If true, the selector `CORE` includes the rule."},
         "documentation": {
             **_object_schema(
                 {key: _string_schema(f"The page's `{heading}` section.") for key, heading in SECTION_KEYS.items()}

@@ -50,7 +50,7 @@ def deferred_checks() -> dict[str, Check]:
 FIELDS = (
     "module", "code", "name", "severity", "subject", "needs", "states", "subsumes", "status", "since", "default",
     "absence", "harm", "when", "mentions", "causes", "rules", "hides", "traits", "limit_kind", "asks", "purpose",
-    "rises", "applies", "function",
+    "rises", "core", "applies", "function",
 )  # fmt: skip
 """The columns of a row in the index. For `applies` it stores whether there is one, for `function` the name."""
 

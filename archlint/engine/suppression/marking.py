@@ -67,7 +67,10 @@ def _reveal_uncovered(
     for original, marked in subsumed:
         # A later suppressor may reveal the finding, which must then still have its ignore.
         keeps_mark = marked.hidden_by and _is_accepted_in_writing(marked)
-        hidden.append(marked if keeps_mark else original)
+        if keeps_mark or marked is original:
+            hidden.append(marked)
+        else:
+            hidden.append(replace(original, is_suppressed_if_shown=True))
     return shown, tuple(hidden)
 
 

@@ -9,7 +9,7 @@ from archlint.manifest.text.problems import Place
 from archlint.phrases import with_full_stop
 from archlint.report.findings.excerpt import Sources, excerpt, extend_to_value
 from archlint.report.findings.fix_choices import CHOOSE_ONE, Choice, choices_of, shared_advice
-from archlint.report.findings.folding import changed_values, place_of
+from archlint.report.findings.folding import advice_mark, changed_values, place_of
 from archlint.report.findings.notes import grounds
 from archlint.report.findings.one_line_findings import repeat_lines
 from archlint.report.style import paint, visible, wrapped
@@ -78,7 +78,7 @@ def unproven_lines(findings: Sequence[ReportedFinding], options: RenderOptions) 
 
 def _header(finding: ReportedFinding, options: RenderOptions) -> str:
     """Return the first line of a finding: place, severity, rule and name."""
-    return f"{_place_and_title(finding.selector, finding, options)} {visible(finding.name)}"
+    return f"{_place_and_title(finding.selector, finding, options)} {visible(finding.name)}{advice_mark(finding)}"
 
 
 def _place_and_title(title: str, finding: ReportedFinding, options: RenderOptions) -> str:

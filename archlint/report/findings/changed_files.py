@@ -46,7 +46,7 @@ def short_exclude_step(step: str, report: Report) -> str:
     count = len(report.unread_part_ids)
     if count <= _PARTS_NAMED:
         return as_sentence(step)
-    return f"To stop reporting these {count:,} parts, use the `exclude` line that `--format concise` prints."
+    return f"To stop reporting all {count:,} of these, use the `exclude` line that `--format concise` prints."
 
 
 def _grouped_lines(verdicts: Sequence[FileVerdict], most: int, most_files: int) -> Iterator[str]:

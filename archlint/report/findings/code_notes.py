@@ -15,26 +15,29 @@ if TYPE_CHECKING:
 _STALE_NAMED = 3
 _NEW_WORK_SHOWN = 10
 _NEW_WORK = {
-    "job": "a new job ({place}). If it writes anywhere, describe it and cite this line.",
-    "schedule": "a new schedule ({place}). Describe its job, and cite this line.",
-    "retry": "a new retry ({place}). Declare its attempts, and cite this line.",
-    "write": "a new write to another service ({place}). Describe the call, and cite this line.",
-    "payment": "a new payment ({place}). Describe the call and its idempotency key, and cite this line.",
+    "job": "a new job ({place}). If it writes anywhere, describe it",
+    "schedule": "a new schedule ({place}). Describe its job",
+    "retry": "a new retry ({place}). Declare its attempts",
+    "write": "a new write to another service ({place}). Describe the call",
+    "payment": "a new payment ({place}). Describe the call and its idempotency key",
 }
 _RISKIEST_WORK = ("payment", "retry")
 _CHANGE_TEMPLATES = {
-    "changed": "Code changed: {place}, the origin of {values}.{happening} Check the value ({declared_at}).",
-    "replaced": "Code changed: {place}, the origin of {values}, changes from {before} to {after}. "
+    "changed": "Code changed: {place}, which implements {values}.{happening} "
+    "Check that the manifest is still right ({declared_at}).",
+    "replaced": "Code changed: {place}, which sets {values}, changes from {before} to {after}. "
     "The manifest has the old value ({declared_at}).",
-    "removed": "Code removed: {place}, the origin of {values}.{happening} "
-    "Update {declared_at}, or cite the code's new place.",
-    "unreadable": "Code not read: {file} {detail}, so the origin of {values} can't be followed ({declared_at}).",
-    "no-code": "Wrong origin: {place}, cited for {values}, has no such code ({declared_at}).",
-    "no-number": "Wrong origin: {place}, cited for {values}, doesn't have that number ({declared_at}). "
-    "Cite the line that sets it, or add the arithmetic after a comma.",
+    "removed": "Code removed: {place}, which implemented {values}.{happening} "
+    "Update {declared_at}, or point it to the code's new place.",
+    "unreadable": "Code not read: {file} {detail}, so {values} can't be verified ({declared_at}).",
+    "no-code": "Wrong line: the manifest points to {place} for {values}, but it has no such code ({declared_at}).",
+    "no-number": "Wrong line: the manifest points to {place} for {values}, but it doesn't have that number "
+    "({declared_at}). Point to the line that sets it, or add the arithmetic after a comma.",
     "confirmed": "Confirmed: {values} still holds after {place} changed, according to the author.",
-    "missing": "Not protected: the cited code is missing at {detail}. `archlint check --show-unknown` lists all.",
-    "dropped": "Origin deleted: {values} no longer cites {file}, so changes to that code aren't checked.",
+    "missing": "Not protected: the manifest points to missing code at {detail}. "
+    "`archlint check --show-unknown` lists all.",
+    "dropped": "No longer verified: the manifest stops pointing to {file} for {values}, "
+    "so changes to that code aren't checked.",
 }
 _STALE_TEMPLATES = {
     "changed": "{place} changed",
@@ -47,7 +50,7 @@ _STALE_TEMPLATES = {
 
 def change_note_line(note: CodeNote) -> str:
     if note.kind == "new-work":
-        return f"Not in the manifest: {_filled(_NEW_WORK[note.detail], note)}"
+        return f"Not in the manifest: {_filled(_NEW_WORK[note.detail], note)}, and list this line under `origins`."
     untried = " archlint couldn't finish testing the effect." if note.is_untried else ""
     return _filled(_CHANGE_TEMPLATES[note.kind], note) + untried + _how_to_confirm(note)
 
@@ -71,7 +74,7 @@ def new_work_lines(report: Report, *, lists_all: bool) -> list[str]:
     rest = counted(len(notes) - _NEW_WORK_SHOWN, "more place")
     return [
         *map(change_note_line, notes[:_NEW_WORK_SHOWN]),
-        f"Not in the manifest: {rest} with new work (`--format concise` lists all).",
+        f"Not in the manifest: {rest} with a new job, retry or write (`--format concise` lists all).",
     ]
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-from archlint.report.findings.folding import Fold, fold_findings, place_of
+from archlint.report.findings.folding import Fold, advice_mark, fold_findings, place_of
 from archlint.report.footer import footer
 from archlint.report.style import paint, visible
 
@@ -25,4 +25,5 @@ def _finding_line(fold: Fold, color: bool) -> str:
     more = f" ({fold.places})" if fold.others else ""
     # The error of a manifest is of little use without its line.
     fix = f" - {finding.remedy}" if finding.code in MANIFEST_ERRORS and finding.remedy else ""
-    return f"{place_of(finding)}: {severity} {finding.code}[{finding.name}] {visible(finding.full_message + fix)}{more}"
+    text = f"{visible(finding.full_message + fix)}{more}{advice_mark(finding)}"
+    return f"{place_of(finding)}: {severity} {finding.code}[{finding.name}] {text}"

@@ -41,7 +41,7 @@ _EASED_SUMMARIES = {
     "harm": ("risk", "declared harmless"),
     "technology": ("technology", "no longer recognised"),
     "origin": ("value", "marked as uncertain"),
-    "coverage": ("manifest", "detached"),
+    "coverage": ("manifest", "unlinked from deployment files"),
 }
 
 

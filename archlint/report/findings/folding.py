@@ -44,6 +44,11 @@ def place_of(finding: ReportedFinding | RelatedPlace) -> str:
     return f"{visible(finding.file)}:{finding.place.line}:{finding.place.column}"
 
 
+def advice_mark(finding: ReportedFinding) -> str:
+    """Return " (advice)" for a warning or an error that can't fail the run, and otherwise ""."""
+    return " (advice)" if finding.is_advice else ""
+
+
 def subject_of(finding: ReportedFinding) -> str:
     """Return the component or object of a finding, or a call such as `api -> stripe`."""
     owner = finding.component or str(finding.address or "")

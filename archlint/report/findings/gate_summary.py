@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from archlint.engine.findings.results import Caution, DatedWaiver, Report, ReportedFinding, Since, Suppressed
 
 _DELETIONS_NAMED = 3
+_CONFIRM_EXISTING = "Existing risks don't block the change. Confirm that production already works this way."
 
 
 def change_counts(report: Report, since: Since, shown: Sequence[ReportedFinding]) -> list[str]:
@@ -34,7 +35,7 @@ def change_counts(report: Report, since: Since, shown: Sequence[ReportedFinding]
         if count:
             parts.append(f"{count:,} {state}" if parts else f"{counted(count, 'finding')} {state}")
     if documented := documented_findings(since):
-        parts.append(f"{counted(len(documented), 'existing risk')} documented")
+        parts.append(f"{counted(len(documented), 'existing risk')} to confirm")
     if since.code_notes:
         from archlint.report.findings.code_notes import review_counts
 
@@ -123,7 +124,7 @@ def documented_findings(since: Since) -> list[ReportedFinding]:
 
 def documented_line(finding: ReportedFinding) -> str:
     place = f"{finding.file}:{finding.place.line}"
-    sentence = f"Documented: {finding.severity.label} {finding.selector} {finding.message} ({place})"
+    sentence = f"Existing risk: {finding.severity.label} {finding.selector} {finding.message} ({place})"
     text = with_changed_values(f"{'. '.join((sentence, *finding.remarks))}.", finding)
     return f"{text} Fix: {finding.fix_text}" if finding.fix_text else text
 
@@ -164,7 +165,9 @@ def change_lines(report: Report, since: Since, most_revealed: int | None = None)
     for finding in accepted_worse(since):
         line = f"Suppressed earlier, but now worse: {place_of(finding)} {finding.selector}: {finding.full_message}."
         yield with_changed_values(line, finding)
-    yield from map(documented_line, documented_findings(since))
+    if documented := documented_findings(since):
+        yield from map(documented_line, documented)
+        yield _CONFIRM_EXISTING
     revealed = revealed_findings(since)
     for finding, reason in revealed[:most_revealed]:
         line = f"Not blocking: {place_of(finding)} {finding.selector}: {finding.full_message}."

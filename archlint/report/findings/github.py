@@ -12,6 +12,7 @@ from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import Severity
 from archlint.report.findings.changed_files import unchecked_file_line
 from archlint.report.findings.code_notes import change_note_line
+from archlint.report.findings.folding import advice_mark
 from archlint.report.findings.gate_summary import documented_findings, documented_line, noted_waivers
 from archlint.report.footer import all_notes, fault_line
 from archlint.report.style import visible
@@ -29,7 +30,7 @@ def render(report: Report, options: RenderOptions) -> str:
     """Return a workflow command for each fault, note, finding and unchecked file, or "" if there is none."""
     faults = (_workflow_command("error", {"title": "archlint"}, fault_line(fault)) for fault in report.faults)
     notes = (_workflow_command("notice", {"title": "archlint"}, visible(note)) for note in all_notes(report))
-    worst_first = sorted(distinct_findings(report.findings), key=lambda finding: -finding.severity)
+    worst_first = sorted(distinct_findings(report.findings), key=lambda finding: (-finding.severity, finding.is_advice))
     findings = (_annotation(finding, report) for finding in worst_first)
     unchecked = (_unchecked_file_warning(verdict, report) for verdict in report.not_judged)
     return "".join([*faults, *notes, *findings, *unchecked, *_review_notices(report)])
@@ -71,7 +72,7 @@ def _annotation(finding: ReportedFinding, report: Report) -> str:
     properties = {"file": visible(report.location_of(file)), "line": str(place.line), "endLine": str(place.end_line)}
     if place.line == place.end_line:  # GitHub rejects columns on a multi-line annotation
         properties |= {"col": str(place.column), "endColumn": str(place.end_column)}
-    properties["title"] = f"{finding.code} {finding.name}"
+    properties["title"] = f"{finding.code} {finding.name}{advice_mark(finding)}"
     remedy = f"\nhelp: {visible(finding.remedy)}" if finding.remedy else ""
     edits = "".join(f"\nedit: {visible(edit.text)}" for edit in finding.edits)
     origin = "" if place is finding.place else f"\nat: {visible(report.location_of(finding.file))}:{finding.place.line}"

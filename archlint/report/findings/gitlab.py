@@ -11,6 +11,7 @@ from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import Severity
 from archlint.report.findings.changed_files import unchecked_file_line
 from archlint.report.findings.code_notes import change_note_line
+from archlint.report.findings.folding import advice_mark
 from archlint.report.style import visible
 
 if TYPE_CHECKING:
@@ -66,7 +67,7 @@ def _issue(finding: ReportedFinding, report: Report, ordinal: int) -> dict[str, 
     text += f" ({finding.selector})" if finding.rule else ""
     # GitLab does not show `check_name`, so the code is in the text. It merges issues with equal fingerprints.
     return {
-        "description": f"{finding.code}[{finding.name}] {visible(text)}",
+        "description": f"{finding.code}[{finding.name}] {visible(text)}{advice_mark(finding)}",
         "check_name": finding.code,
         "fingerprint": finding.fingerprint + (f":{ordinal}" if ordinal > 1 else ""),
         "severity": _SEVERITIES[finding.severity],

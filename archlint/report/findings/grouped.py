@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from archlint.report.findings.folding import Fold, fold_findings
+from archlint.report.findings.folding import Fold, advice_mark, fold_findings
 from archlint.report.footer import footer
 from archlint.report.style import paint, visible
 
@@ -46,4 +46,4 @@ def _finding_text(fold: Fold, color: bool) -> str:
     label = finding.severity.label
     severity = paint(label, label, color) + " " * (_WIDEST_SEVERITY - len(label))
     more = f" ({fold.places})" if fold.others else ""
-    return f"{severity}  {finding.code}[{finding.name}] {visible(finding.full_message)}{more}"
+    return f"{severity}  {finding.code}[{finding.name}] {visible(finding.full_message)}{more}{advice_mark(finding)}"

@@ -175,6 +175,7 @@ def _summary_json(summary: Summary) -> dict[str, Any]:
         "suppressed": summary.suppressed,
         "not_evaluated": summary.not_evaluated,
         "evaluated_share": json_number(summary.evaluated_share),
+        **({"advice": summary.advice} if summary.advice else {}),
     }
 
 
@@ -209,6 +210,7 @@ def _finding_json(finding: ReportedFinding) -> dict[str, Any]:
         "related": [_related_json(other) for other in finding.related],
         "url": finding.url,
         "suppressed": _suppression_json(finding),
+        **({"advice": True} if finding.is_advice else {}),
         **({"fixes": list(map(_fix_json, finding.alternatives))} if finding.alternatives else {}),
         **({"rule": finding.rule} if finding.rule else {}),
         **({"origins": [{"path": path, "origin": text} for path, text in finding.origins]} if finding.origins else {}),

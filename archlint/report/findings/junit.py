@@ -14,6 +14,7 @@ from archlint.engine.exit_codes import fails_as_unchecked
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.records import dataclass
 from archlint.report.findings.changed_files import unchecked_file_line
+from archlint.report.findings.folding import advice_mark
 from archlint.report.findings.notes import notes
 from archlint.report.footer import fault_line
 from archlint.report.style import visible
@@ -122,7 +123,8 @@ def _failed_case(file: str, name: str, finding: ReportedFinding) -> str:
             *(_escape(f"{label}: {text}") for label, text in notes(finding)),
         ]
     )
-    failure = f'<failure type="{finding.severity.label}" message="{_escape(finding.full_message)}">{details}</failure>'
+    message = _escape(finding.full_message + advice_mark(finding))
+    failure = f'<failure type="{finding.severity.label}" message="{message}">{details}</failure>'
     return _case(file, name, failure, file=file, line=str(place.line))
 
 

@@ -33,8 +33,8 @@ def not_checked_line(report: Report) -> str:
     if not report.not_evaluated or report.summary.no_verdict:
         return ""
     if not report.missing_fields:
-        return f"Not checked: {_undecided_codes(report)} (not enough information)."
-    return _sentence(_unchecked_subjects(report))
+        return f"{_label(report)}: {_undecided_codes(report)} (not enough information)."
+    return _sentence(_unchecked_subjects(report), report)
 
 
 def not_checked_in_short(report: Report, columns: int) -> list[str]:
@@ -44,7 +44,7 @@ def not_checked_in_short(report: Report, columns: int) -> list[str]:
     unchecked = _unchecked_subjects(_with_touched_fields(report))
     # Only the first few parts are shown, so the limits go right after the most important subject.
     parts = [*unchecked[:1], *_open_limits(report), *unchecked[1:]]
-    return wrapped(_sentence(parts[:_SUBJECTS_NAMED]), columns, "", "  ") if parts else []
+    return wrapped(_sentence(parts[:_SUBJECTS_NAMED], report), columns, "", "  ") if parts else []
 
 
 def _with_touched_fields(report: Report) -> Report:
@@ -61,7 +61,7 @@ def _with_touched_fields(report: Report) -> Report:
 
 
 def _has_subject(field: str) -> bool:
-    """Return whether the field belongs to a subject, such as "backups", that the "Not checked" line can name."""
+    """Return whether the field belongs to a subject, such as "backups", that the summary line can name."""
     return field.removeprefix(f"{_link_in(field)}.") in subjects_by_field()
 
 
@@ -79,8 +79,13 @@ def _link_in(route: str) -> str:
     return link.step if link else ""
 
 
-def _sentence(parts: Sequence[str]) -> str:
-    return f"Not checked: {', '.join(parts)}. `--show-unknown` lists all."
+def _sentence(parts: Sequence[str], report: Report) -> str:
+    return f"{_label(report)}: {', '.join(parts)}. `--show-unknown` lists all."
+
+
+def _label(report: Report) -> str:
+    # In the gate, "Not checked" names the changed files that make the verdict "Incomplete".
+    return "Not checked" if report.since is None else "Missing information"
 
 
 def _unchecked_subjects(report: Report) -> list[str]:

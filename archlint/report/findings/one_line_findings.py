@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.plugin import INFO, Severity
-from archlint.report.findings.folding import changed_values, place_of, separate_repeats, subject_of
+from archlint.report.findings.folding import advice_mark, changed_values, place_of, separate_repeats, subject_of
 from archlint.report.style import paint, wrapped
 
 if TYPE_CHECKING:
@@ -92,7 +92,7 @@ def _groups(findings: Sequence[ReportedFinding]) -> Iterator[list[ReportedFindin
 def _entry(finding: ReportedFinding, others: int, options: RenderOptions) -> list[str]:
     """Return the place, the rule and the summary of a finding. Only a long summary takes a second line."""
     place = f"{place_of(finding)}:"
-    title = f"{finding.severity.label} {finding.selector}"
+    title = f"{finding.severity.label} {finding.selector}{advice_mark(finding)}"
     text = _in_short(finding) + (f" (and {others:,} more like this)" if others else "")
     # The start is never broken, so that an editor finds the place.
     start = f"{_INDENT}{place} {title}"

@@ -7,14 +7,21 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.priority import by_urgency
+from archlint.plugin import INFO
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
 
 
 def rank_findings(findings: Iterable[ReportedFinding]) -> list[ReportedFinding]:
-    """Return the findings by severity, then by urgency. Severity wins even for findings about the manifest itself."""
-    return sorted(findings, key=lambda finding: (-finding.severity, by_urgency(finding)))
+    """Return the findings by severity, then by urgency. Advice follows the other warnings and errors."""
+
+    def rank(finding: ReportedFinding) -> tuple[object, ...]:
+        # Severity wins even for findings about the manifest itself.
+        can_block = finding.fails_at_most is not None and finding.severity > INFO
+        return not can_block, -finding.severity, by_urgency(finding)
+
+    return sorted(findings, key=rank)
 
 
 def split_manifest_errors(findings: Sequence[ReportedFinding]) -> tuple[list[ReportedFinding], list[ReportedFinding]]:

@@ -197,6 +197,7 @@ def _result_properties(finding: ReportedFinding) -> Object:
         **({"rule": finding.rule} if finding.rule else {}),
         **({} if exposure is None else {"exposure": exposure}),
         **({"unproven": True} if finding.unproven else {}),
+        **({"advice": True} if finding.is_advice else {}),
     }
 
 

@@ -131,6 +131,9 @@ _SUMMARY = _closed_object(
         "maximum": 1,
     },
 )
+_SUMMARY = _with_optional(
+    _SUMMARY, advice=_count("Errors and warnings that can't fail the run, because `--block` leaves them out")
+)
 
 _INVENTORY = _closed_object(
     "Files found by scanning the repository",
@@ -255,6 +258,7 @@ _FINDING = _with_optional(
     _FINDING,
     fixes=_list("Alternative fixes, with the typical one first", _FIX),
     rule=_text("Rule that matched, if the check has several. Select or ignore it with CODE/rule"),
+    advice={"description": "Present if `--block` leaves out this warning or error", "const": True},
     origins=_list("Origins of the finding's values, if the manifest declares any", _ORIGIN),
 )
 _EDIT = _closed_object(

@@ -13,6 +13,7 @@ from archlint.plugin import INFO
 from archlint.report.findings.changed_files import short_exclude_step, unchecked_file_lines, unused_lines
 from archlint.report.findings.not_checked import not_checked_in_short
 from archlint.report.footer import (
+    advice_suffix,
     counts_line,
     environment_suffix,
     fault_line,
@@ -160,14 +161,15 @@ def _findings_in_short(report: Report, fail_on: str) -> str:
     """Return the counts of the findings for the verdict."""
     summary = report.summary
     severities = severity_counts(summary)
+    advice = advice_suffix(summary.advice)
     if report.since is not None:
         from archlint.report.findings.gate_summary import headline
 
-        text = headline(report, report.since, f" ({severities})" if severities else "")
+        text = headline(report, report.since, f" ({severities}{advice})" if severities else "")
         return text + _files_compared(report) if _is_passing_change(report, fail_on) else text
     extent = "the files that could be read" if summary.read_share < 1 else _size_text(summary)
     suppressed = f"; {summary.suppressed:,} suppressed" if summary.suppressed else ""
-    return (severities or f"no findings in {extent}") + suppressed + _without_objective(report)
+    return (severities or f"no findings in {extent}") + advice + suppressed + _without_objective(report)
 
 
 def _without_objective(report: Report) -> str:

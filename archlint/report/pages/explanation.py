@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 from archlint.analysis.protections.listing import protections_of
 from archlint.analysis.protections.model import Condition, Protection
 from archlint.engine.registry.documentation import Page, page_of
+from archlint.engine.registry.selection import core_selectors
 from archlint.records import dataclass, replace
 from archlint.report.pages.prose import fitted_lines
 from archlint.report.style import wrapped
@@ -65,6 +66,7 @@ def explanation_of(
         "since": check.since,
         "status": check.status,
         "default": check.default,
+        "core": core_selectors(check),
         "module": check.module,
     }
     law_names = {law.id: law.name for law in laws}

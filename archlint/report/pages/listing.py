@@ -81,7 +81,7 @@ def check_items(checks: Iterable[Check], errors: Iterable[ManifestError], laws: 
         *(
             {"id": error.code, "name": error.name, "severity": error.severity.label, "subject": "Manifest",
              "summary": error.summary, "needs": [], "subsumes": [], "laws": [], "status": "stable", "since": "0.1",
-             "default": True}
+             "default": True, "core": []}
             for error in errors
         ),
     ]  # fmt: skip
@@ -90,6 +90,7 @@ def check_items(checks: Iterable[Check], errors: Iterable[ManifestError], laws: 
 
 def _check_item(check: Check, laws: Sequence[Law]) -> Item:
     from archlint.engine.registry.documentation import page_of
+    from archlint.engine.registry.selection import core_selectors
 
     return {
         "id": check.code,
@@ -103,6 +104,7 @@ def _check_item(check: Check, laws: Sequence[Law]) -> Item:
         "status": check.status,
         "since": check.since,
         "default": check.default,
+        "core": core_selectors(check),
     }
 
 

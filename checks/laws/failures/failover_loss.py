@@ -60,6 +60,7 @@ def _must_keep_writes(store: Store) -> bool:
     "LAW013",
     "failover-loses-writes",
     severity=ERROR,
+    core=True,
     applies=_must_keep_writes,
     harm=5,
     when=2,

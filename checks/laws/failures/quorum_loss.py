@@ -51,6 +51,7 @@ def _may_need_a_quorum(component: Component) -> bool:
     "LAW152",
     "quorum-lost-with-a-domain",
     severity=ERROR,
+    core=True,
     applies=_may_need_a_quorum,
     subsumes=("LAW121", "LAW122"),
     hides=("LAW124",),

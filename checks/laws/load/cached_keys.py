@@ -260,6 +260,7 @@ def _memory_size_clear(size: float) -> Clear:
     "LAW083",
     "hot-key-on-one-node",
     severity=WARNING,
+    core=True,
     mentions=("hottest_key", "keys", "zipf", "is-a-cdn"),
     harm=3,
     when=4,

@@ -311,6 +311,7 @@ def _limits_by_default(topic: Topic, analyses: Analyses) -> bool:
     "LAW133",
     "consumers-slower-than-producers",
     severity=ERROR,
+    core=True,
     applies=lambda consume: consume.topic is not None,
     hides=("LIM105",),
     harm=2,

@@ -123,6 +123,7 @@ _PROXIES = ("through", "technology.network")
     "LAW160",
     "balancer-repeats-writes",
     severity=ERROR,
+    core=True,
     applies=_is_balancer,
     mentions=_PROXIES,
     harm=5,

@@ -29,6 +29,7 @@ def may_have_partitions(component: Component) -> bool:
     "LIM170",
     "partition-rate",
     severity=ERROR,
+    core=True,
     applies=may_have_partitions,
     subsumes=("LAW080", "LIM001", "LIM002", "LIM004"),
     mentions=LIMIT_KEYS,

@@ -24,6 +24,7 @@ def is_wide_column(component: Component) -> bool:
     "LIM160",
     "cassandra-partition-size",
     severity=ERROR,
+    core=True,
     applies=is_wide_column,
     subsumes=("LIM004",),
     mentions=("cassandra", "scylladb"),

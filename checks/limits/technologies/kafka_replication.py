@@ -149,6 +149,7 @@ def _too_few_brokers_finding(broker: Broker, nodes: int, factor: SettingValue, e
     "LIM102",
     "kafka-min-isr-stops-writes",
     severity=ERROR,
+    core=True,
     applies=states_technology,
     harm=3,
     when=3,

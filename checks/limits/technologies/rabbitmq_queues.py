@@ -42,6 +42,7 @@ def _is_rabbitmq(component: Broker) -> bool:
     "LIM150",
     "rabbitmq-classic-mirrored",
     severity=WARNING,
+    core=True,
     applies=_is_rabbitmq,
     mentions=("rabbitmq",),
     harm=5,

@@ -49,6 +49,7 @@ from archlint.plugin import (
     "LIM131",
     "redis-persistence-against-rpo",
     severity=ERROR,
+    core=True,
     applies=is_redis,
     mentions=("redis", "valkey"),
     harm=5,

@@ -17,8 +17,8 @@ def is_search(component: Component) -> bool:
     return runs_on_one_of(component, NAMES)
 
 
-@check("LIM140", "elasticsearch-shard-size-or-count", severity=ERROR, applies=is_search, subsumes=("LIM002",),
-       mentions=("elasticsearch", "opensearch"), harm=2, when=3)  # fmt: skip
+@check("LIM140", "elasticsearch-shard-size-or-count", severity=ERROR, core=True, applies=is_search,
+       subsumes=("LIM002",), mentions=("elasticsearch", "opensearch"), harm=2, when=3)  # fmt: skip
 def elasticsearch_shard_size_or_count(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     """A search cluster has oversized shards, or too many shards per node.
 

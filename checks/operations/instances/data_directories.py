@@ -14,7 +14,7 @@ from archlint.production.model import Production, data_directories_of
 _EFFECT = "The second server fails to start, or both write the same files and lose acknowledged data"
 
 
-@check("OPS116", "shared-data-directory", severity=WARNING, harm=5, when=3, traits=(Trait.LOSES_DATA,))
+@check("OPS116", "shared-data-directory", severity=WARNING, core=True, harm=5, when=3, traits=(Trait.LOSES_DATA,))
 def shared_data_directory(production: Production) -> Iterator[FileFinding]:
     """Several database servers open one data directory.
 

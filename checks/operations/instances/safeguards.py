@@ -75,6 +75,7 @@ _MISSED_AS = {
     "OPS115",
     "safeguard-without-effect",
     severity=WARNING,
+    core=("no-base-backup", "one-base-backup", "other-database", "no-destination", "not-replicated"),
     states=("no_effect",),
     mentions=("no_effect",),
     subsumes=("LIM190",),

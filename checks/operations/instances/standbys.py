@@ -30,6 +30,7 @@ _MANAGED = ("rds", "cloud-sql")
     "OPS106",
     "standby-missing-on-the-database",
     severity=WARNING,
+    core=True,
     mentions=("elasticache", "memorystore"),
     harm=3,
     when=2,

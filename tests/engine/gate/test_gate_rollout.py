@@ -69,16 +69,16 @@ def repository(tmp_path, monkeypatch):
 
 
 def run(script: str) -> tuple[int, set[str]]:
-    """Return the script's exit code, and the codes of the errors and warnings that it prints."""
+    """Return the script's exit code, and the codes of the errors and warnings that it prints as blocking."""
     result = subprocess.run(["sh", "-c", script], capture_output=True, encoding="utf-8")
     assert result.returncode in (0, 1), result.stderr
-    return result.returncode, set(re.findall(rf"(?:error|warning) ({CODE})", result.stdout))
+    return result.returncode, set(re.findall(rf"(?:error|warning) ({CODE})(?!.*\(advice\))", result.stdout))
 
 
 @pytest.mark.parametrize(("change", "code"), [(UNSAFE_RETRY, "PRM070"), (MANIFEST_ERROR, "MAN004")])
-def test_the_first_stage_comments_and_passes(change, code):
+def test_a_trial_comments_and_passes(change, code):
     edit("archlint.yaml", *change)
-    assert run(SCRIPTS["comment"])[0] == 0
+    assert run(f"{SCRIPTS['core']} --exit-zero")[0] == 0
     assert code in Path("archlint-comment.md").read_text(encoding="utf-8")
 
 
@@ -94,13 +94,13 @@ def test_the_first_stage_comments_and_passes(change, code):
         (MANIFEST_ERROR, "MAN004"),
     ],
 )
-def test_the_second_stage_blocks_core_risks(change, code):
+def test_the_first_stage_blocks_core_risks(change, code):
     edit("archlint.yaml", *change)
     assert run(SCRIPTS["core"]) == (1, {code})
 
 
 @pytest.mark.parametrize(("field", "exit_code"), [("anti_affinity", 1), ("disruption_budget", 0)])
-def test_the_second_stage_selects_one_scheduling_rule(field, exit_code):
+def test_the_first_stage_selects_one_scheduling_rule(field, exit_code):
     edit("archlint.yaml", *NEW_SINGLE_POINT)
     edit("archlint.yaml", "tax: {replicas: 1}", f"tax: {{replicas: 3, tier: critical, scheduling: {{{field}: none}}}}")
     assert run(SCRIPTS["core"])[0] == exit_code
@@ -114,7 +114,17 @@ def test_only_the_third_stage_blocks_an_unrelated_warning():
 
 def test_change_checks_run_only_if_they_are_selected():
     edit("archlint.yaml", *DELETED_BACKUP)
-    assert run(SCRIPTS["core"].replace(",$safeguards", "")) == (0, set())
+    assert run(SCRIPTS["core"].replace("--block CORE", "--select OPS010")) == (0, set())
+    assert run(SCRIPTS["core"].replace("--block CORE", "--select CORE")) == (1, {"CHG007"})
+
+
+def test_the_second_stage_blocks_the_checks_that_it_adds():
+    (configuration,) = re.findall(r"```toml\n(block = .*\n)```", PAGE)
+    merge({"archlint.toml": configuration})
+    edit("archlint.yaml", "timeout: 2s", "timeout: none")
+    assert run(SCRIPTS["everything"]) == (0, set())
+    edit("archlint.yaml", "per_replica: 1000/s", "per_replica: 200/s")
+    assert run(SCRIPTS["everything"]) == (1, {"LAW130"})
 
 
 @pytest.mark.parametrize(
@@ -124,7 +134,7 @@ def test_change_checks_run_only_if_they_are_selected():
         ("flows:", "waivers: [{check: LAW120, path: services.tax, owner: a, until: 2099-01-01, reason: b}]\nflows:"),
     ],
 )
-def test_a_suppression_unblocks_the_second_stage(suppression):
+def test_a_suppression_unblocks_the_first_stage(suppression):
     edit("archlint.yaml", *NEW_SINGLE_POINT)
     edit("archlint.yaml", *suppression)
     assert run(SCRIPTS["core"])[0] == 0
@@ -160,14 +170,13 @@ def test_other_commands_accept_a_configuration_that_selects_company_rules(archli
     assert archlint(command).code == 2
 
 
-def test_the_second_stage_lists_every_check_for_its_risks():
+def test_core_has_every_check_for_its_risks():
     checks = load_registry().checks
     traits = {Trait.SINGLE_INSTANCE, Trait.FAILURE_DOMAIN, Trait.PARTITION_LOAD, Trait.LOSES_DATA}
     with_trait = {check.code for check in checks if traits.intersection(check.traits)}
     protections = [protection for of_risk in BY_RISK.values() for protection in of_risk]
     with_protection = {code for protection in protections for code in protection.checks}
-    listed = set(re.findall(CODE, SCRIPTS["core"]))
-    assert listed <= {check.code for check in checks}
+    listed = {check.code for check in checks if check.core}
     # LIM009 shares the protections of partitions, but is about a provider's rate limit.
     # PRM092 decides the question on an optional call's timeout, but reports every missing timeout.
     assert (with_trait | with_protection | checks_of_risks()) - listed == {"LIM009", "PRM092"}

@@ -95,7 +95,7 @@ def test_a_configuration_that_the_change_brings_decides_nothing(key: str, file: 
     result = archlint(*options)
     assert (result.code, is_found(result)) == (1, True)
     assert notes(result).startswith(f"{file} changed since main (")
-    assert notes(result).endswith("), but the base version still decides what is suppressed")
+    assert notes(result).endswith("), but the old version applies until this is merged")
 
 
 def test_a_configuration_that_the_change_loosens_or_deletes_decides_as_it_was(archlint: Run) -> None:

@@ -8,11 +8,12 @@ import pytest
 
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.registry.registry import Registry
-from archlint.engine.registry.selection import Layer, selected, split_selectors
+from archlint.engine.registry.selection import Layer, is_selected, selected, split_selectors
 from archlint.engine.session import Request, check_sources
 from archlint.files.discovery import Source
 from archlint.files.errors import UsageError
-from archlint.plugin import WARNING, Check
+from archlint.plugin import WARNING, Check, check
+from archlint.records import replace
 
 LAW020, LAW021, LAW121, PRM070, OFF900 = "LAW020", "LAW021", "LAW121", "PRM070", "OFF900"
 NAMES = {
@@ -141,3 +142,31 @@ def test_errors_of_a_manifest_are_always_on(registry: Registry, code: str, text:
 
 def test_lists_may_be_repeated_and_hold_commas() -> None:
     assert split_selectors(["LAW020, PRM070", " single-zone", "", ","]) == ("LAW020", "PRM070", "single-zone")
+
+
+@pytest.mark.parametrize(
+    ("layer", "expected"),
+    [
+        (Layer(select=("CORE",)), {"ACM001", "ACM002/loss"}),
+        (Layer(select=("COR",)), {"COR001"}),
+        (Layer(select=("CORE",), ignore=("ACM",)), set()),
+        (Layer(select=("ACM",), ignore=("CORE",)), {"ACM002/style"}),
+        (Layer(select=("ACM001",), ignore=("CORE",)), {"ACM001"}),
+    ],
+)
+def test_core_selects_the_checks_and_rules_that_declare_it(layer: Layer, expected: set[str]) -> None:
+    checks = (
+        replace(made("ACM001", "whole"), core=True),
+        replace(made("ACM002", "partial"), rules={"loss": "", "style": ""}, core=("loss",)),
+        made("COR001", "similar-prefix"),
+    )
+    running = selected(Registry(checks), [layer])
+    rules = ((check, rule) for check in running for rule in check.rules or ("",))
+    names = {f"{check.code}/{rule}".rstrip("/") for check, rule in rules if is_selected(check, [layer], rule)}
+    assert names == expected
+
+
+@pytest.mark.parametrize("core", ["loss", ("unknown",), ["loss"]])
+def test_core_must_be_a_boolean_or_name_rules(core) -> None:
+    with pytest.raises(ValueError, match="`core`"):
+        check("ACM001", "a", severity=WARNING, rules={"loss": ""}, core=core)

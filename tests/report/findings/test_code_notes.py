@@ -27,7 +27,7 @@ def test_ten_notices_are_shown_and_push_out_no_other_line(archlint, format):
     assert output.count("a new schedule") == 9
     assert "a new payment" in output
     assert "Code changed" in output
-    assert "51 more places with new work (`--format concise` lists all)" in output
+    assert "51 more places with a new job, retry or write (`--format concise` lists all)" in output
     assert "62 places in the code to check" in output
 
 

@@ -24,6 +24,14 @@ services:
     capacity: {concurrency: 10, service_time: 100ms}
 """
 SAFE = RISKY.replace("replicas: 2", "replicas: 20")
+CORE_RISK = f"""\
+{SAFE}    calls:
+      - to: cards
+        access: write
+        timeout: 100ms
+        retries: {{attempts: 2, backoff: exponential, jitter: full}}
+        idempotency: none
+""".replace("services:", "externals: {cards: {}}\nservices:")
 
 
 def loaded(file: Path) -> Any:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
@@ -26,9 +27,14 @@ def without_repeated_findings(report: Report, new_findings: NewFindings) -> Repo
     change = new_findings.change
     reporting = (finding for finding in report.findings if not _has_spread_since_suppressed(finding, new_findings))
     new = [replace(finding, suppressed=None) for finding in reporting if new_findings.is_new(finding)]
-    repeated = _repeated_weakenings(new, lambda finding: change.with_edits(finding).edits)
-    repeated |= _repairing_cuts(new, filter(change.analysis(FixedFindings).is_fixed, change.matching.unmatched_base))
-    remaining = [finding for finding in report.findings if finding.fingerprint not in repeated]
+    replaced = _repeated_weakenings(new, lambda finding: change.with_edits(finding).edits)
+    dropped = _repairing_cuts(new, filter(change.analysis(FixedFindings).is_fixed, change.matching.unmatched_base))
+    dropped.update(weakening.fingerprint for weakenings in replaced.values() for weakening in weakenings)
+    remaining = [
+        replace(finding, replaces=replaced[finding.fingerprint]) if finding.fingerprint in replaced else finding
+        for finding in report.findings
+        if finding.fingerprint not in dropped
+    ]
     return replace(report, findings=tuple(_merge_lost_volumes(remaining, new, change.matching)))
 
 
@@ -54,27 +60,30 @@ def _repairing_cuts(new: Iterable[ReportedFinding], fixed: Iterable[ReportedFind
 
 def _repeated_weakenings(
     new: Sequence[ReportedFinding], edits_of: Callable[[ReportedFinding], Sequence[Edit]]
-) -> set[str]:
-    """Return the fingerprints of the weakenings and cuts whose edit another of the `new` findings reports.
+) -> dict[str, tuple[ReportedFinding, ...]]:
+    """Return the weakenings and cuts whose edit another of the `new` findings reports, by that one's fingerprint.
 
     Suppressed findings count too: a team decides on each edit once.
     """
     weakenings = [finding for finding in new if _may_repeat(finding)]
     if not weakenings:
-        return set()
-    reported: set[_Line] = set()
+        return {}
+    reporters: defaultdict[_Line, set[str]] = defaultdict(set)
     for finding in new:
         if not _may_repeat(finding) and finding.severity >= WARNING and finding.harm:
-            reported |= _edited_lines(finding, edits_of(finding))
-    repeated = set()
+            for line in _edited_lines(finding, edits_of(finding)):
+                reporters[line].add(finding.fingerprint)
+    replaced: dict[str, tuple[ReportedFinding, ...]] = {}
     for finding in sorted(weakenings, key=_precedence):
         edits = edits_of(finding)
         # With several edits it is unclear which caused the finding, so its own line is used.
         lines = _edited_lines(finding, edits if len(edits) == 1 else ())
-        if not reported.isdisjoint(lines):
-            repeated.add(finding.fingerprint)
-        reported |= lines
-    return repeated
+        others = {fingerprint for line in lines for fingerprint in reporters[line]}
+        for fingerprint in others:
+            replaced[fingerprint] = (*replaced.get(fingerprint, ()), finding)
+        for line in lines:
+            reporters[line] |= others or {finding.fingerprint}
+    return replaced
 
 
 def _may_repeat(finding: ReportedFinding) -> bool:

@@ -53,14 +53,17 @@ def _report(
 ) -> Iterator[ChangeCheckRun | CodeNote]:
     """Yield findings if the manifest values that the edited code implies would add a risk, and otherwise a note."""
     first = group[0]
+    is_checked = manifests.is_checked(ChangedCode, first.field.snapshot)
     if first.confirmation or first.implied is None:
-        yield _note(group, manifests)
+        if is_checked:
+            yield _note(group, manifests)
         return
     rewrites = [rewrite for value in group if value.implied for rewrite in value.implied.rewrites]
     findings = trials.new_findings(rewrites, first.implied.given)
-    if findings:
+    if findings and is_checked:
         yield _run_on_edit(group, findings[0], manifests)
-    else:
+    # If `select` leaves out the check of code, an edit only needs a review if a selected check may be at stake.
+    elif is_checked or findings is None or findings:
         yield replace(_note(group, manifests), is_untried=findings is None)
 
 

@@ -98,6 +98,10 @@ class CitingManifests:
         checks = self.change.context.settings_of(snapshot.document.name).checks
         return any(check.subject == subject.__name__ for check in checks)
 
+    def is_omitted(self, subject: type, snapshot: SystemSnapshot) -> bool:
+        """Return whether `select` leaves out a check of this subject that the team hasn't disabled."""
+        return subject.__name__ in self.change.context.settings_of(snapshot.document.name).omitted_subjects
+
     def shown(self, path: str) -> str:
         """Return how reports name the file at a path from the root."""
         return shown_path(f"{self.code.root}/{path}")

@@ -27,11 +27,11 @@ if TYPE_CHECKING:
 
 _MISSING_NAMED = 5
 _REASONS = {
-    LostReason.NO_HISTORY: "its origin has no fingerprint, and this clone lacks the commit that wrote it",
+    LostReason.NO_HISTORY: "the manifest only has a line number, and this clone lacks the commit that wrote it",
     LostReason.NOT_IN_HISTORY: (
-        "its origin has no fingerprint, and git has no version of the file from when it was cited"
+        "the manifest only has a line number, and git has no version of the file from when it was written"
     ),
-    LostReason.NO_MATCH: "no code has the fingerprint of its origin",
+    LostReason.NO_MATCH: "the code that the manifest points to can't be found",
 }
 
 
@@ -165,4 +165,4 @@ def _usable_new_citation(
 def _how_to_follow(why: LostReason, lines: Sequence[OriginsLine]) -> str:
     if why is LostReason.NO_HISTORY:
         return f"{FETCH_ALL}. To keep using shallow clones, run `archlint check --fix` once in a full clone"
-    return f"if the cited lines are still right, {how_to_paste(lines)}. Otherwise cite the right ones"
+    return f"if those lines are still right, {how_to_paste(lines)}. Otherwise point to the right ones"

@@ -66,8 +66,10 @@ def _results(manifests: CitingManifests) -> Iterator[_Result]:
     edited: list[EditedCitedValue] = []
     for base, touched in affected.items():
         items = [item for item in touched if not item.still_holds]
-        if manifests.is_checked(ChangedCode, base.snapshot):
+        is_checked = manifests.is_checked(ChangedCode, base.snapshot)
+        if is_checked or manifests.is_omitted(ChangedCode, base.snapshot):
             edited += edited_values([item for item in items if isinstance(item, EditedCitation)], base, manifests)
+        if is_checked:
             yield from report_unchecked_citations(
                 [item for item in items if isinstance(item, UnlocatedCitation)], base, manifests
             )

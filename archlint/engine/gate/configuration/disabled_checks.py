@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.configuration.search import Configuration
 from archlint.engine.configuration.settings import Settings, SettingsFinder, SettingsOf
 from archlint.engine.registration import load_registry
+from archlint.engine.registry.selection import ALL, best_selector_weight
 from archlint.engine.running.deferral import load_check
 from archlint.engine.running.profiles import PROFILES
 from archlint.files.gitignore import TrackedExclusion
@@ -142,6 +143,7 @@ def _relaxations_of_run(
     no_longer_failing = set(_FAILING[base_level]) - set(_FAILING[head_level])
     if no_longer_failing:
         yield RelaxedCheck(f"raises `fail-on` from {base_level} to {head_level}")
+    yield from _relaxations_of_block(base.texts("block") or (ALL,), head.texts("block") or (ALL,), settings)
     if _is_switched_on(base, "fail-on-not-judged") and not _is_switched_on(head, "fail-on-not-judged"):
         yield RelaxedCheck("disables `fail-on-not-judged`")
     if _is_switched_on(base, "others") and not _is_switched_on(head, "others"):
@@ -164,6 +166,21 @@ def _relaxations_of_run(
             yield RelaxedCheck(f"excludes {manifest} from {{}}", check, check.code, is_listed=False)
         elif settings.severities.get((check.code, ""), check.severity) in no_longer_failing:
             yield RelaxedCheck("stops failing the run on {}", check, check.code, is_listed=False)
+
+
+def _relaxations_of_block(base: Sequence[str], head: Sequence[str], settings: Settings) -> Iterator[RelaxedCheck]:
+    """Yield one sentence, and each check, if the `head` selectors turn findings that used to block into advice."""
+    if base == head:
+        return
+
+    def stops_blocking(check: Check, rule: str) -> bool:
+        return best_selector_weight(check, base, rule) is not None and best_selector_weight(check, head, rule) is None
+
+    checks = [check for check in settings.checks if any(stops_blocking(check, rule) for rule in ("", *check.rules))]
+    if checks:
+        yield RelaxedCheck(f"narrows `block` from {', '.join(base)} to {', '.join(head)}")
+    for check in checks:
+        yield RelaxedCheck("stops failing the run on {}", check, check.code, is_listed=False)
 
 
 def _is_switched_on(configuration: Configuration, key: str) -> bool:

@@ -51,7 +51,7 @@ def roles_advice(paths: Iterable[str], role: str, request: Request) -> str:
 def how_to_exclude_parts(parts: Sequence[str], request: Request) -> str:
     """Return how to skip the unread parts with these IDs. The rest of their files is still checked."""
     configuration = _current_configuration(request)
-    subject = "this part" if len(parts) == 1 else f"these {len(parts):,} parts"
+    subject = "this" if len(parts) == 1 else "these"
     missing = [part for part in parts if not is_excluded_part(part, configuration.exclusion())]
     if not missing:
         return f"The new `exclude` skips {subject} once this change is merged"

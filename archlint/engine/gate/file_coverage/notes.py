@@ -35,7 +35,7 @@ def gate_notes(context: GateContext[Revision], report: Report, policy: Sequence[
         yield "there is no commit to compare with yet, so no finding counts as new"
     if changed := [*policy, *_changed_files(revision, [request.baseline] if request.baseline else [])]:
         names = ", ".join(shown_path(path) for path in changed)
-        yield f"{names} changed since {revision.name}, but the base version still decides what is suppressed"
+        yield f"{names} changed since {revision.name}, but the old version applies until this is merged"
     yield from _changed_technologies(revision, request)
     if request.stand_in is None:
         for manifest in vanished_manifests(context, report):

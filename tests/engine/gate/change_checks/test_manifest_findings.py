@@ -355,7 +355,7 @@ def test_a_deleted_field_says_what_the_language_puts_in_its_place(archlint):
 def test_to_call_a_fact_a_guess_is_no_way_to_hide_a_risk(gate, archlint):
     base = SHOP.replace(*SEARCH).replace("  mailer:", "  search: {replicas: 2}\n  mailer:").replace("99.5%", "99.9%")
     change(("    replicas: 4\n", '    replicas: 4\n    origins: {"calls[search].to": estimated}\n'), base=base)
-    assert "`to` on 'web' -> 'search' is still search, but its origin is now `estimated`" in screen(archlint)
+    assert "`to` on 'web' -> 'search' is still search, but `origins` now says `estimated`" in screen(archlint)
     edit(FILE, "search: {replicas: 2}", "search: {replicas: 1}")
     assert sorted(codes(gate())) == ["CHG007", "CHG091"]
 

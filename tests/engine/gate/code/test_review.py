@@ -450,6 +450,21 @@ def test_deselecting_the_check_also_drops_its_notes(archlint):
     assert outcome(archlint, "--ignore", "CHG010") == set()
 
 
+@pytest.mark.parametrize(
+    ("options", "expected"),
+    [
+        (("--select", "CORE"), {BLOCKED}),
+        (("--select", "PRM070"), {"removed"}),
+        (("--select", "OPS010"), set()),
+        (("--select", "PRM070", "--ignore", "CHG010"), set()),
+    ],
+)
+def test_a_cut_key_needs_a_review_if_only_the_check_at_stake_is_selected(archlint, options, expected):
+    start()
+    edit("pay.py", KEY, "")
+    assert outcome(archlint, *options) == expected
+
+
 def test_a_change_may_disable_the_checks_of_code(archlint):
     start()
     write({"archlint.toml": 'ignore = ["CHG010", "CHG011"]\n'})

@@ -144,7 +144,7 @@ def test_a_documented_risk_is_counted_and_not_folded(archlint, setup, form):
     result = archlint(*GATE, "--format", form)
     unfolded = result.out.partition("<details")[0]
     assert result.code == 0
-    assert "1 existing risk documented" in unfolded
+    assert "1 existing risk to confirm" in unfolded
     assert "OPS010" in unfolded
     assert result.out.count("OPS010") == 1
     assert "needs review" in unfolded.lower()
