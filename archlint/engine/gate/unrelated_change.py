@@ -15,6 +15,7 @@ from archlint.engine.configuration.settings import verify
 from archlint.engine.findings.results import Report, Since, Summary
 from archlint.engine.gate.file_coverage.unread_files import unread_files
 from archlint.engine.registry.plugins import find_entry_points
+from archlint.engine.registry.selection import CORE
 from archlint.engine.request import Request, changes_cited_code, settings_finder
 from archlint.engine.teams.paths import other_paths
 from archlint.files.discovery import is_manifest
@@ -142,7 +143,8 @@ def _settings_load(request: Request, revision: Revision, configurations: Sequenc
     An upgrade, or new arguments of the hook, can break these without a change of their files.
     """
     has_plugins = any(entry.distribution != BUILT_IN for entry in find_entry_points())
-    has_options = bool(request.select or request.extend_select or request.ignore or request.block or request.rules)
+    blocks_named_checks = request.block not in ((), (CORE,))  # `CORE` is valid without loading any check
+    has_options = blocks_named_checks or any((request.select, request.extend_select, request.ignore, request.rules))
     if not has_plugins and not has_options and not any(configuration.files for configuration in configurations):
         return True
     registry = _registry(request, revision)

@@ -115,7 +115,7 @@ def test_removed_data_needs_the_first_look(comment_on):
     accepted = ("replicas: 4", "replicas: 1  # archlint: ignore[LAW120] a trial")
     lines = open_lines(comment_on(("99.9%", "99.8%"), accepted, *NO_CARTS))
     assert lines[0].startswith("### archlint: passed, 1 finding suppressed")
-    items = lines[lines.index("**Needs review**") + 1 :][:4]
+    items = lines[lines.index("**Notable edits**") + 1 :][:4]
     assert [item.partition(":")[0] for item in items] == ["- Removed", "- Suppressed", "- Weakened", "- Lowered"]
     assert "datastore 'carts'" in items[0]
     assert items[1].endswith("Reason: a trial")
@@ -147,7 +147,7 @@ def test_a_change_without_edits_is_worth_no_comment(comment_on):
 
 def test_not_checked_names_only_what_the_change_touches(comment_on, gate):
     lines = open_lines(comment_on(("replicas: 4", "replicas: 1")))
-    (line,) = (line for line in lines if line.startswith("Not checked"))
+    (line,) = (line for line in lines if line.startswith("Missing information"))
     assert "web" in line
     assert "carts" not in line
     assert "carts: " in gate("--show-unknown")

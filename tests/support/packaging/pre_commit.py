@@ -28,7 +28,7 @@ CORE_RISK = f"""\
 {SAFE}    calls:
       - to: cards
         access: write
-        timeout: 100ms
+        timeout: 20ms
         retries: {{attempts: 2, backoff: exponential, jitter: full}}
         idempotency: none
 """.replace("services:", "externals: {cards: {}}\nservices:")
