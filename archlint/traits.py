@@ -67,6 +67,11 @@ class Trait(StrEnum):
     """
     WHOLE_HOST = auto()
     """One finding covers all the components on a host that share the risk. Its exposure counts them."""
+    MASKED_BY_NEIGHBOURS = auto()
+    """A worse problem in another component can hide the risk, and more redundancy or capacity there never adds to it.
+
+    The gate passes a change that only reveals it in that way. `SINGLE_INSTANCE` and `FAILURE_DOMAIN` imply this trait.
+    """
     PRACTICE = auto()
     """A common practice isn't followed. Never use it for a single point of failure, a duplicate write or a limit.
 

@@ -41,9 +41,9 @@ def not_started_again(system: System, analyses: Analyses) -> Iterator[Finding]:
     """A component stays down after a crash or host reboot.
 
     What it finds: `restart: none`. This is the default in Compose files, because Docker only restarts containers that
-    have a `restart` policy. It is a warning if the component is needed by a flow with an SLO, or by another component
-    that does restart. Otherwise it is info. Components on the same host (`domains.host`) are grouped into one finding,
-    because one reboot takes them all down.
+    have a `restart` policy. It is a warning if the component is critical, or a flow with an SLO needs it. Otherwise it
+    is info. Components on the same host (`domains.host`) are grouped into one finding, because one reboot takes them
+    all down.
 
     Why it matters: processes crash, kernels need updates and hosts reboot. With a restart policy, the outage lasts
     seconds. Without one, it lasts until a user complains.
@@ -93,12 +93,7 @@ def _host(component: Component) -> str | None:
 
 def _stays_down_finding(components: list[Component], analyses: Analyses) -> Finding:
     """Return one finding for a host's components that aren't restarted, located at the most important one."""
-
-    def is_needed(component: Component) -> bool:
-        """Return whether an important flow, or a component that always restarts, needs the component."""
-        users = (edge.source for edge in component.incoming if edge.fails_requests)
-        return analyses.promises.concern(component) or any(stated(user.spec, "restart") == "always" for user in users)
-
+    is_needed = analyses.promises.concern
     first, *others = sorted(
         components, key=lambda component: (not is_needed(component), not component.entered_by, component.label)
     )

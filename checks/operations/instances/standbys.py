@@ -10,7 +10,7 @@ from archlint.analysis.settings.configuration import named_setting
 from archlint.analysis.technology import behaves, runs
 from archlint.checks.findings.assumed_harm import assume_outage_matters
 from archlint.plugin import (
-    WARNING,
+    INFO,
     Component,
     Datastore,
     Finding,
@@ -18,6 +18,7 @@ from archlint.plugin import (
     Known,
     NotApplicable,
     Related,
+    Trait,
     check,
     edit,
     stated,
@@ -29,11 +30,12 @@ _MANAGED = ("rds", "cloud-sql")
 @check(
     "OPS106",
     "standby-missing-on-the-database",
-    severity=WARNING,
+    severity=INFO,
     mentions=("elasticache", "memorystore"),
     harm=3,
     when=2,
     causes=("component.loss",),
+    traits=(Trait.MASKED_BY_NEIGHBOURS,),
 )
 def standby_missing_on_the_database(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     """A cache survives a zone outage, but its database doesn't.
@@ -41,6 +43,7 @@ def standby_missing_on_the_database(store: Datastore, analyses: Analyses) -> Ite
     What it finds: a single-node Amazon RDS or Cloud SQL database with no replica, whose cache fails over to another
     zone (`failover.scope: zone`, or the `tier: multi-az` setting). A cache is matched to a database if one service uses
     both, if their names share a word that no other database name contains, or if there is only one database.
+    It is info, because the cache doesn't add to the database's risk. LAW120 warns if the database's outage is harmful.
 
     Why it matters: you pay for zone redundancy, but a zone outage still takes the system down. Databases have no
     standby by default, so the setting is easy to miss. Patching the only instance also causes an outage every time.

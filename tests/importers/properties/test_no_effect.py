@@ -211,29 +211,6 @@ def test_migrations_that_nothing_waits_for(judged, files, words):
     assert [words in finding.message for finding in judged(files, ("OPS100",))] == ([True] if words else [])
 
 
-@pytest.mark.parametrize(
-    ("schedule", "severity"),
-    [
-        ("11,41 * * * *", "warning"),
-        ("5-59/10 * * * *", "warning"),
-        ("*/7 * * * *", "warning"),
-        ("0 8-18 * * 1-5", "warning"),
-        ("0,5 3 * * *", "info"),
-        ("7 0,6,12,18 * * *", "info"),
-        ("*/5 3 1 * *", "info"),
-    ],
-)
-def test_schedules_that_count_as_frequent(judged, schedule, severity):
-    text = (
-        f"apiVersion: batch/v1\nkind: CronJob\nmetadata: {{name: mail}}\nspec:\n  schedule: '{schedule}'\n"
-        "  concurrencyPolicy: Forbid\n"
-        "  jobTemplate: {spec: {template: {spec: {containers: [{name: mail, image: 'shop/mail:1'}]}}}}\n"
-    )
-    limited = text.replace("mail", "sync").replace("{template:", "{activeDeadlineSeconds: 60, template:")
-    files = {"mail.yaml": text, "sync.yaml": limited.replace(schedule, "0 * * * *")}
-    assert [finding.severity.label for finding in judged(files, ("OPS104",))] == [severity]
-
-
 def test_workloads_of_one_image_each_get_its_heap(judged):
     values = "".join(
         f"{name}: {{imageName: backend, replicas: 2, vars: {{TZ: UTC}}, resources: {{limits: {{memory: {limit}}}}}}}\n"

@@ -10,6 +10,7 @@ import pytest
 from archlint.engine.session import Request
 from archlint.importers.importing import SourceRequest
 from archlint.queries.drafted import check_from
+from archlint.testing import lint
 
 GEMS = {"Gemfile.lock": "GEM\n  specs:\n    rails (7.1.3)\n    puma (6.4.2)\n    sidekiq (7.2.0)\n"}
 SPRING = {"build.gradle": 'implementation("a:spring-boot-starter-web")\nimplementation("a:spring-boot-starter-jdbc")\n'}
@@ -249,14 +250,7 @@ CASES = {
     "OPS092 where a script moves the route": (foundry("cf push web-next\ncf map-route web-next a.example"), False),
     "OPS092 of one pod": (pod(PORT, replicas=1, strategy={"type": "Recreate"}), False),
     "OPS099 of a service": (pod({"image": "shop/web:latest"}), False),
-    "OPS104 of curl": (cron_job("curl -fsS https://a.example") | LIMITED, True),
-    "OPS104 of curl with a limit": (cron_job("curl -fsSm 30 https://a.example") | LIMITED, False),
-    "OPS104 of wget with a limit": (cron_job("wget -q -T 30 https://a.example") | LIMITED, False),
-    "OPS104 where no job has a deadline": (cron_job("./run") | cron_job("./run", "report"), False),
-    "OPS104 where only a nightly job has one": (
-        cron_job("./run") | cron_job("./run", "backup", "0 3 * * *", activeDeadlineSeconds=600),
-        False,
-    ),
+    "OPS104 where another job has a deadline": (cron_job("./run") | LIMITED, False),
     "OPS115 of requests": (pod({"requests": {"cpu": 1}}), True),
     "OPS115 of requests in both places": (pod({"requests": {"cpu": 1}, "resources": {"requests": {"cpu": 1}}}), False),
     "OPS115 of a grace period": (pod({"terminationGracePeriodSeconds": 90}), True),
@@ -295,3 +289,13 @@ CASES = {
 def test_warnings(warned, name):
     files, expected = CASES[name]
     assert len(warned(files, name[:6])) == expected
+
+
+@pytest.mark.parametrize(
+    ("command", "is_reported"), [("curl -fsS", True), ("curl -fsSm 30", False), ("wget -q -T 30", False)]
+)
+def test_the_time_limit_of_a_download_ends_a_critical_job(command, is_reported):
+    files = cron_job(f"{command} https://a.example")
+    manifest = "archlint: 1\nfrom: auto\nsystem: {name: shop}\njobs: {sync: {tier: critical}}\n"
+    report = lint(manifest + "".join(f"--- # {name}\n{text}" for name, text in files.items()), select=["OPS104"])
+    assert [finding.severity.label for finding in report.findings] == ["warning"] * is_reported

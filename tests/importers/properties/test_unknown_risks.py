@@ -409,12 +409,11 @@ def test_a_service_behind_the_balancer_of_another_repository(found, more, expect
     assert found({"main.tf": text}, "OPS092") == expected
 
 
-@pytest.mark.parametrize(("policy", "expected"), [("always", ["warning"]), ("'no'", ["info"])])
-def test_a_store_that_stays_down_under_a_service_that_restarts(found, policy, expected):
+@pytest.mark.parametrize("policy", ["always", "'no'"])
+def test_a_store_that_stays_down_is_as_severe_whether_or_not_its_caller_restarts(found, policy):
     web = f"{{image: 'shop/web:1', restart: {policy}, environment: {{DB_HOST: db}}}}"
-    assert (
-        found({"compose.prod.yaml": f"services:\n  web: {web}\n  db: {{image: 'postgres:17'}}\n"}, "OPS014") == expected
-    )
+    compose = f"services:\n  web: {web}\n  db: {{image: 'postgres:17'}}\n"
+    assert found({"compose.prod.yaml": compose}, "OPS014") == ["info"]
 
 
 def test_a_task_of_ecs_is_no_pod(found):
