@@ -38,6 +38,7 @@ HARMS = {
     "health": "an unresponsive instance stays in service",
     "start": "a slow-starting instance is killed before it is ready",
     "restart": "it stays down after a crash",
+    "time limit": "a hung run is never stopped",
     "spot": "the cloud provider can reclaim its instances at any time",
     "growth": "writes fail once the disk is full",
     "durability": "a crash can lose or corrupt acknowledged writes",
@@ -67,6 +68,7 @@ def safeguard_weakened(change: Revisions | EditedField) -> Iterator[FileFinding]
     - disabling or deleting a disruption budget, readiness probe, health check or connection draining
     - disabling or deleting a dead-letter queue, outbox, alarm or protection setting
     - changing a health check command so that it can't fail (`NONE`, `exit 0`, `|| true`)
+    - deleting a CronJob's `activeDeadlineSeconds`
     - cutting a grace period to a few seconds
     - moving to spot instances
 
