@@ -37,6 +37,7 @@ from archlint.plugin import (
     Rise,
     Service,
     Topic,
+    Trait,
     Unknown,
     check,
     given,
@@ -428,6 +429,7 @@ def celebrity_fan_out(edge: Call | Publish, analyses: Analyses) -> Iterator[Find
             *(nominal_evidence(exposure * share_of_nominal, exposure) if exposure else ()),
         ),
         formula="time = per_request_max / (capacity - load)",
+        traits=(Trait.MARGIN, Trait.MASKED_BY_NEIGHBOURS),
         clears=(Clear("per_request_max", largest_fan_out.value, largest_fan_out.text, WARNING),),
         remedy=(
             "For the largest audiences, have readers fetch updates instead of pushing to them (fan-out on read). "

@@ -38,6 +38,7 @@ from archlint.plugin import (
     Related,
     Remedy,
     System,
+    Trait,
     Unknown,
     check,
     edit,
@@ -312,7 +313,15 @@ def _late_recovery_finding(store: Component, recovery: Recovery) -> Finding:
     )
 
 
-@check("OPS051", "dns-ttl-longer-than-rto", severity=ERROR, mentions=("dns",), harm=3, when=1)
+@check(
+    "OPS051",
+    "dns-ttl-longer-than-rto",
+    severity=ERROR,
+    mentions=("dns",),
+    harm=3,
+    when=1,
+    traits=(Trait.MASKED_BY_NEIGHBOURS,),
+)
 def dns_ttl_longer_than_rto(system: System, analyses: Analyses) -> Iterator[Finding]:
     """Clients cache a failed region's DNS record for longer than the recovery time objective (RTO).
 

@@ -30,6 +30,7 @@ from archlint.plugin import (
     Related,
     Rise,
     System,
+    Trait,
     Unknown,
     check,
     given,
@@ -67,6 +68,7 @@ class _AffectedFlow:
     when=3,
     rises=(Rise(2, INFO, ERROR),),
     purpose=NOT_ALL_AT_ONCE,
+    traits=(Trait.MASKED_BY_NEIGHBOURS,),
 )
 def change_class_not_staged(system: System, analyses: Analyses) -> Iterator[Finding]:
     """A bad change reaches all users at once.
@@ -137,6 +139,7 @@ def change_class_not_staged(system: System, analyses: Analyses) -> Iterator[Find
     harm=3,
     when=3,
     purpose=NOT_ALL_AT_ONCE,
+    traits=(Trait.MASKED_BY_NEIGHBOURS,),
 )
 def same_window_everywhere(system: System, analyses: Analyses) -> Iterator[Finding]:
     """All instances update in the same window, so a bad update takes them down together.

@@ -246,6 +246,8 @@ def _amplification_finding(subject: Call | Flow, call: Call, hit: Hit, analyses:
 
     assumed_count = _instance_count_assumption(storm)
     assumed_retries = _balancer_retry_assumption(balancers, overload)
+    # A target that is saturated without retries hides the storm. But a balancer makes more attempts on more replicas.
+    masking_traits = (Trait.MARGIN, Trait.MASKED_BY_NEIGHBOURS) if overload is not None and not balancers else ()
     if is_retried(call):
         field = "retries.budget"
     elif call.through:
@@ -279,7 +281,7 @@ def _amplification_finding(subject: Call | Flow, call: Call, hit: Hit, analyses:
         concerns=(subject, *other_layers),
         shares=tuple(f"retries of {layer.label}" for layer in multiplying),
         assumes=assumed_count or assumed_retries,
-        traits=default_trait_if(bool(assumed_retries) and not assumed_count),
+        traits=(*default_trait_if(bool(assumed_retries) and not assumed_count), *masking_traits),
     )
 
 

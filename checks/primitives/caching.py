@@ -159,7 +159,7 @@ def _has_backing_store(cache: Cache) -> bool:
     applies=_has_backing_store,
     harm=3,
     when=2,
-    traits=(Trait.GROWS_WITH_LOAD,),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.MASKED_BY_NEIGHBOURS),
 )
 def cold_cache_overloads_store(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
     """A cold cache overloads the database or service behind it.

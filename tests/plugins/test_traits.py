@@ -342,6 +342,18 @@ def test_a_finding_for_a_whole_host_may_get_one_more_new_service(first, has_trai
     assert codes(gate({"archlint.yaml": f"{HEAD}services:\n{first}{others}"}, judge).unsuppressed) == stops
 
 
+@with_and_without
+def test_a_finding_that_a_repaired_neighbour_hid_is_not_new(has_trait):
+    @check("ACM001", "hidden", severity=WARNING, traits=only_if(has_trait, Trait.MASKED_BY_NEIGHBOURS))
+    def judge(store: Datastore, analyses):
+        """A datastore has a risk that only shows once the service has several replicas."""
+        if store.system.services["web"].spec.replicas != 1:
+            yield Finding(at=store, message="it has a risk")
+
+    files = {"archlint.yaml": SCALED["archlint.yaml"] + "datastores:\n  db: {nodes: 1}\n"}
+    assert codes(gate(files, judge).unsuppressed) == ([] if has_trait else ["ACM001"])
+
+
 def test_a_finding_on_how_much_is_known_is_never_fixed():
     @check("ACM001", "says-little", severity=WARNING)
     def judge(evaluation: Evaluation, analyses):

@@ -35,6 +35,7 @@ from archlint.plugin import (
     Remedy,
     Severity,
     System,
+    Trait,
     Unknown,
     check,
     either,
@@ -252,6 +253,7 @@ class Repair:
     hides=("OPS032",),
     harm=2,
     when=2,
+    traits=(Trait.MASKED_BY_NEIGHBOURS,),
 )
 def promise_needs_automation(system: System, analyses: Analyses) -> Iterator[Finding]:
     """One manual recovery uses more than the whole error budget.

@@ -69,7 +69,7 @@ Consumers that need longer are more than 80% busy without any outage.
     applies=lambda consume: consume.topic is not None,
     harm=2,
     when=2,
-    traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN, Trait.MASKED_BY_NEIGHBOURS),
     rises=(Rise(9, WARNING, WARNING),),
 )
 def drain_time_after_outage(consume: Consume, analyses: Analyses) -> Iterator[Finding]:

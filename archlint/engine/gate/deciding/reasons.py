@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.between_systems import subject_of, target_in_other_system
 from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
-from archlint.engine.findings.priority import LOSS_OF_DATA, is_practice
+from archlint.engine.findings.priority import LOSS_OF_DATA, is_practice, is_single_point
 from archlint.engine.gate.deciding.fixed_findings import FixedFindings
 from archlint.engine.gate.matching.finding_keys import (
     has_less_exposure,
@@ -189,6 +189,15 @@ def _was_masked_by(fixed: ReportedFinding, finding: ReportedFinding, change: Rev
     return (
         was_worse and finding.exposure is None and not change.causes(finding.system).touches(route_steps(finding.path))
     )
+
+
+def _was_masked_by_neighbour(finding: ReportedFinding, change: RevisionPair) -> bool:
+    """Return whether the risk is unchanged, and only shows because the change repairs another component."""
+    if Trait.MASKED_BY_NEIGHBOURS not in finding.traits and not is_single_point(finding):
+        return False
+    from archlint.engine.gate.deciding.repaired_neighbours import is_revealed_by_repair
+
+    return is_revealed_by_repair(finding, change)
 
 
 def _is_imported(finding: ReportedFinding, change: RevisionPair) -> bool:
@@ -415,6 +424,7 @@ REASONS = (
     NotNewReason(
         "it remains from a more severe finding that was partly fixed", _is_left_by_repair, is_rest_of_fixed=True
     ),
+    NotNewReason("it only shows now because another component was improved", _was_masked_by_neighbour),
     # One revision could not be seen. From the whole resource down to one value, because the larger cause explains more.
     NotNewReason("the resource is imported and was already running", _is_imported),
     NotNewReason("the resource may already have been deployed", _was_undecided),
