@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 Files = dict[str, str]
 
-_MARK = re.compile(r"<([\w-]+): (.*?) \| (.*?)>")
+MARK = re.compile(r"<([\w-]+): (.*?) \| (.*?)>")
 
 
 class MarkedValue(NamedTuple):
@@ -18,14 +18,14 @@ class MarkedValue(NamedTuple):
 
 def marked_values(stack: Files) -> dict[str, MarkedValue]:
     """Return the marked values of a stack by name."""
-    marks = _MARK.findall("".join(stack.values()))
+    marks = MARK.findall("".join(stack.values()))
     return {name: MarkedValue(risky, safe) for name, risky, safe in marks}
 
 
 def render(stack: Files, values: dict[str, str] | None = None) -> Files:
     """Return the files with these texts at their marks, and the risky value at all others."""
     texts = values or {}
-    return {name: _MARK.sub(lambda mark: texts.get(mark[1], mark[2]), text) for name, text in stack.items()}
+    return {name: MARK.sub(lambda mark: texts.get(mark[1], mark[2]), text) for name, text in stack.items()}
 
 
 MANIFEST = "archlint: 1\nfrom: auto\nsystem: {name: shop, slo: 99.9%}\n"
