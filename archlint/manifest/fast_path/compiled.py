@@ -1099,7 +1099,7 @@ MODELS: dict[str, tuple[Any, Any, Any]] = {
         ('size', 'size', ('quantity', ('bytes',), 'high', 0.0)),
         ('batch', 'batch', ('whole', 1)),
         ('key', 'key', ('text', '\\S')),
-        ('via', 'via', ('word', ('direct', 'outbox', 'cdc', 'transaction'), ())),
+        ('via', 'via', ('word', ('direct', 'outbox', 'cdc', 'transaction', 'platform'), ())),
         ('acks', 'acks', ('word', ('none', 'leader', 'all'), ())),
         ('on_failure', 'on_failure', ('word', ('fail', 'buffer', 'drop'), ())),
         ('buffer', 'buffer', ('by kind', (('@scalar', ('quantity', ('bytes',), 'low', 0.0)), ('@mapping', ('model', 'BufferSpec')), ('@word', ('word', ('none',), ()))), False)),
