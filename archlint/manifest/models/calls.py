@@ -298,8 +298,9 @@ class PublishSpec(Control):
     size: Bytes | None = stated("Size of one message.")
     batch: PositiveCount | None = stated("Average messages per batch. Defaults to 1.")
     key: Label | None = stated("Message field used as the partition key.")
-    via: Literal["direct", "outbox", "cdc", "transaction"] | None = stated(
-        "How messages are published: directly, from an outbox, by change data capture, or in a transaction."
+    via: Literal["direct", "outbox", "cdc", "transaction", "platform"] | None = stated(
+        "How messages are published: directly, from an outbox, by change data capture, in a transaction, "
+        "or by the platform after the work ends, as with a Lambda destination."
     )
     acks: Literal["none", "leader", "all"] | None = stated("Which replicas must acknowledge each message.")
     on_failure: Literal["fail", "buffer", "drop"] | None = stated("What the producer does while the broker is down.")

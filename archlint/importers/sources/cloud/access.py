@@ -9,6 +9,7 @@ from archlint.importers.drafting.addresses import addresses, is_about_callers
 from archlint.importers.drafting.draft import Component
 from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.sources.cloud.aws_compute import tasks_of
+from archlint.importers.sources.cloud.aws_dead_letters import destinations_of
 from archlint.importers.sources.cloud.aws_entries import only_target_behind
 from archlint.importers.sources.cloud.aws_tasks import containers
 from archlint.importers.sources.cloud.topics import consume, is_topic, topic_of
@@ -113,8 +114,21 @@ def relate_by_policies(cloud: Cloud) -> None:
                 for target in _targets_of_grant(grant, cloud)
                 if is_grant_for(resource, role, target)
             ]
-        _add_allowed_edges(resource, component, allowed, cloud)
+        _add_allowed_edges(
+            resource, component, _for_own_code(allowed, resource, known_names[resource.id], cloud), cloud
+        )
         _mark_unconfirmed_edges(component, known_names[resource.id])
+
+
+def _for_own_code(
+    allowed: list[tuple[Grant, Resource]], resource: Resource, known_names: set[str], cloud: Cloud
+) -> list[tuple[Grant, Resource]]:
+    """Return the grants without those that Lambda needs to deliver to a function's destinations."""
+    destinations = destinations_of(resource, cloud) if allowed and resource.type == "aws_lambda_function" else []
+    only_for_lambda = {
+        target.id for target in destinations if target.component and target.component.name not in known_names
+    }
+    return [(grant, target) for grant, target in allowed if target.id not in only_for_lambda]
 
 
 def _add_allowed_edges(

@@ -10,6 +10,7 @@ from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.drafting.startup import state_runtime, state_withdrawn_image
 from archlint.importers.drafting.task_definitions import task_definitions
 from archlint.importers.sources.cloud import aws_tasks, states
+from archlint.importers.sources.cloud.aws_dead_letters import failure_settings, is_only_synchronous, success_settings
 from archlint.importers.sources.cloud.facts import (
     MIB,
     state_bounds,
@@ -104,21 +105,18 @@ def _state_function(resource: Resource, component: Component, cloud: Cloud) -> N
 
 
 def relate_destinations(cloud: Cloud) -> None:
-    """Add the edges from each Lambda function to its dead letter queues and its failure and success destinations."""
+    """Add the edges from each Lambda function to the dead letter queues and destinations that an event can reach."""
     for function in cloud.of("aws_lambda_function"):
         component = function.component
-        if component is None:
+        on_failure = failure_settings(function, cloud)
+        on_success = success_settings(function, cloud)
+        if component is None or not (on_failure or on_success) or is_only_synchronous(function, cloud):
             continue
-        configs = cloud.attached(function, "aws_lambda_function_event_invoke_config")
-        failure_targets = [function.at("dead_letter_config"), function.at("dead_letter_queue")]
-        failure_targets += [config.at("destination_config", "on_failure") for config in configs]
-        for value in failure_targets:
-            for target in cloud.reached(value):
-                _add_failure_destination(component, target, value, cloud)
-        for config in configs:
-            _add_destination_edges(
-                component, config.at("destination_config", "on_success"), cloud, "its results go there"
-            )
+        for setting in on_failure:
+            for target in cloud.reached(setting.block()):
+                _add_failure_destination(component, target, setting.block(), cloud)
+        for setting in on_success:
+            _add_destination_edges(component, setting.block(), cloud, "its results go there")
 
 
 def _add_failure_destination(component: Component, target: Resource, value: Value, cloud: Cloud) -> None:
@@ -151,7 +149,7 @@ def _add_destination_edges(component: Component, value: Value, cloud: Cloud, not
         if other is component:
             continue
         if is_topic(target):
-            component.item("publishes", topic_of(target), origin, on_failure="drop")
+            component.item("publishes", topic_of(target), origin, via="platform")
         elif other.section == "services":
             component.call(other.name, origin, async_=True)
         else:

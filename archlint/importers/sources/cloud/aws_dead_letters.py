@@ -1,4 +1,4 @@
-"""Finds dead letter queues of functions that never get an event, because Lambda uses them only for asynchronous calls.
+"""Finds the dead letter queues and destinations of functions. Lambda uses them only for asynchronous calls.
 
 Source: AWS Lambda developer guide, "Capturing records of Lambda asynchronous invocations".
 """
@@ -29,20 +29,37 @@ _SEND_NO_EVENT = (
 def state_unused_dead_letters(cloud: Cloud) -> None:
     """Mark the dead letter queue and failure destination of a function as without effect if no event can reach them."""
     for function in cloud.of("aws_lambda_function"):
-        settings = _failure_settings(function, cloud)
+        settings = failure_settings(function, cloud)
         reason = _why_unused(function, cloud) if settings else None
         if reason is not None and function.component is not None:
             verdicts = [NoEffect(str(setting.part.name), reason, setting.origin) for setting in settings]
             state_verdicts(function.component, verdicts)
 
 
-def _failure_settings(function: Resource, cloud: Cloud) -> list[Value]:
+def failure_settings(function: Resource, cloud: Cloud) -> list[Value]:
     """Return the dead letter and on-failure settings that a Lambda function has."""
     settings = [function.get("dead_letter_config", "dead_letter_queue")]
     settings += (
         config.at("destination_config").get("on_failure") for config in cloud.attached(function, _INVOKE_CONFIG)
     )
     return [setting for setting in settings if any(setting.block().values())]
+
+
+def success_settings(function: Resource, cloud: Cloud) -> list[Value]:
+    """Return the on-success settings that a Lambda function has."""
+    configs = cloud.attached(function, _INVOKE_CONFIG)
+    return list(filter(None, (config.at("destination_config").get("on_success") for config in configs)))
+
+
+def destinations_of(function: Resource, cloud: Cloud) -> list[Resource]:
+    """Return the resources to which Lambda sends the failed events and the results of a function."""
+    settings = (*failure_settings(function, cloud), *success_settings(function, cloud))
+    return [target for setting in settings for target in cloud.reached(setting.block())]
+
+
+def is_only_synchronous(function: Resource, cloud: Cloud) -> bool:
+    """Return whether every trigger of a function waits for it, so that Lambda uses none of its destinations."""
+    return _why_unused(function, cloud) is not None
 
 
 def _why_unused(function: Resource, cloud: Cloud) -> str | None:

@@ -10,7 +10,7 @@ from archlint.importers.drafting.sources import Sources
 from archlint.importers.reading.expanded import placed
 from archlint.importers.sources.cloud import access, aws_entries, aws_events, aws_messaging, topics
 from archlint.importers.sources.cloud.access import Grant
-from archlint.importers.sources.cloud.aws_dead_letters import POLLED_EVENTS
+from archlint.importers.sources.cloud.aws_dead_letters import POLLED_EVENTS, is_only_synchronous
 from archlint.importers.sources.cloud.facts import state_count
 from archlint.importers.sources.cloudformation.intrinsics import substituted
 from archlint.importers.sources.cloudformation.template import Template, definition_of, merged, without
@@ -320,13 +320,19 @@ def _draft_implicit_destinations(resource: Resource, component: Component, cloud
             broker = draft.component("brokers", name, destination.origin)
             broker.state("technology", technology, destination.origin.noted("created by the SAM transform"))
             broker.topic(name, destination.origin)
-            component.item("publishes", f"{name}/{name}", destination.origin, on_failure="drop")
+            _draft_delivery(resource, component, f"{name}/{name}", destination, cloud)
         elif type == "EventBridge" and (target.template() or "").endswith("event-bus/default"):
             # An absent name means the default bus.
             absent_name = Value(target.part["\0"], cloud)
             bus = aws_events.bus_of(absent_name, cloud, draft, destination.origin)
             if bus is not None:
-                component.item("publishes", topics.topic_of(bus), destination.origin, on_failure="drop")
+                _draft_delivery(resource, component, topics.topic_of(bus), destination, cloud)
+
+
+def _draft_delivery(function: Resource, component: Component, topic: str, destination: Value, cloud: Cloud) -> None:
+    """Draft that Lambda publishes to a function's destination, unless no event can reach it."""
+    if not is_only_synchronous(function, cloud):
+        component.item("publishes", topic, destination.origin, via="platform")
 
 
 def _draft_connector(connector: _Connector, cloud: Cloud) -> None:
