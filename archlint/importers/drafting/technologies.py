@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from functools import cache
 from types import MappingProxyType
 
@@ -71,6 +71,79 @@ def is_namesake(path: str, ports: Iterable[int | None]) -> bool:
     # Docker Hub's official images have the implicit publisher `library`.
     publishers_and_ports = {*(publishers or ["library"]), *map(str, ports)}
     return publishers_and_ports.isdisjoint(_AMBIGUOUS_IMAGES[name])
+
+
+@dataclass(frozen=True, slots=True)
+class Names:
+    """The workload name and the image that may show a known product. A name that shows nothing is empty."""
+
+    workload: str
+    image: str
+
+
+@dataclass(frozen=True, slots=True)
+class BuiltImage:
+    """What a repository shows about an image that it builds. `base` is empty if its Dockerfile wasn't found."""
+
+    base: str = ""
+    command: tuple[str, ...] = ()
+    has_own_code: bool = False
+
+
+def products_named(names: Names) -> list[str]:
+    """Return the names of the known products that a workload or its image is named after."""
+    path = _split_image(names.image)[0].lower()
+    workload = re.sub(r"[-_.]?\d+$", "", names.workload.lower())
+    products = [path.rpartition("/")[2]] if of_image(path) or is_for_operators("", path) else []
+    if of_slug(workload) or is_for_operators(workload):
+        products.append(_stem(workload))
+    # An exporter is a role, so a team's own is one too.
+    return [name for name in products if not name.endswith("exporter")]
+
+
+def names_of_built(names: Names, built: BuiltImage, command: Sequence[str], ports: Sequence[int | None]) -> Names:
+    """Return the names that identify a workload whose image the repository builds.
+
+    A team may give its own program any name, so a product's name needs its base image, port or command as evidence.
+    """
+
+    def is_confirmed(product: str) -> bool:
+        has_port = any(_is_port_of(product, port) for port in ports)
+        return has_port or product in built.base or _is_started(product, command, built)
+
+    workload = names.workload if all(map(is_confirmed, products_named(Names(names.workload, "")))) else ""
+    if products_named(Names("", built.base)):
+        return Names(workload, built.base)
+    return Names(workload, names.image if all(map(is_confirmed, products_named(Names("", names.image)))) else "")
+
+
+def _is_started(product: str, command: Sequence[str], built: BuiltImage) -> bool:
+    """Return whether a workload starts a product that a package installed, such as `redis-server` for `redis`."""
+    # A monitor such as Flower runs from the application's image, often through a script like `/start-flower`.
+    if product in word_list("monitor of an application") and any(product in argument for argument in command):
+        return True
+    words = (word for argument in (*command, *built.command) for word in argument.split())
+    programs = {word.removeprefix("/usr/bin/").removeprefix("/usr/sbin/") for word in words}
+    # Next to a team's own code, a program with the image's name is that code.
+    return not built.has_own_code and not programs.isdisjoint((product, f"{product}d", f"{product}-server"))
+
+
+def _is_port_of(product: str, port: int | None) -> bool:
+    """Return whether a port confirms a product. Forks share the port of a store, as MariaDB and Valkey do."""
+    technology = of_slug(product)
+    is_store = technology is not None and technology.section in _HOLDS_DATA
+    return (is_store and port in PORTS) or str(port) in _AMBIGUOUS_IMAGES.get(product, ())
+
+
+def is_from_vendor(image: str) -> bool:
+    """Return whether an image is an official one, or comes from a vendor or from a publisher named after it."""
+    path = _split_image(image)[0].lower().removeprefix("docker.io/")
+    folder, _, name = path.rpartition("/")
+    publisher = folder.rpartition("/")[2] or "library"
+    # A build tool such as Skaffold adds the registry and the tag to a bare name.
+    is_official = publisher == "library" and image != name
+    is_listed = publisher in word_list("publisher of products") or f"{publisher}/{name}" in _technologies_by_image()
+    return is_official or is_listed or publisher.startswith(name)
 
 
 _OWN_VERSIONS = re.compile(

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import cached_property
 
 from archlint.files.paths import relative_path
-from archlint.importers.drafting.technologies import is_for_operators, of_image
+from archlint.importers.drafting.technologies import is_for_operators, is_from_vendor, of_image
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.applications import dependencies
 from archlint.importers.sources.applications.dockerfile import Image, read_image
@@ -17,7 +17,7 @@ from archlint.importers.sources.applications.texts import FileText
 from archlint.knowledge.words import word_set
 from archlint.manifest.names import normal
 from archlint.production.parts import UNKNOWN_TEXT, Part
-from archlint.production.programs import Program
+from archlint.production.programs import Build, Program
 from archlint.records import dataclass, replace
 
 _DOCKERFILES = (
@@ -88,7 +88,7 @@ class Folders:
         if program.build or program.component in self._chosen_folders:
             return self._declared_source(program)
         if not _is_team_built(program):
-            return None
+            return self.of_namesake(program.image)
         # `shop:docs-1.2` is another build than `shop:1.2`, so the image's name doesn't lead to its source.
         if self._has_its_own_tag(program):
             return self._source_of_same_image(program, self._declared_source)
@@ -100,6 +100,33 @@ class Folders:
             or self._source_of_same_image(program, self._root_source)
         )
 
+    def of_namesake(self, image: str) -> Source | None:
+        """Return the source of an image that is named like a known product, or None unless the repository builds it."""
+        name = image_name(image)
+        if not name or is_from_vendor(image):
+            return None
+        if name in self._builds:
+            return self._builds[name]
+        if "/" not in image:  # without a build that names it, this is an official image
+            return None
+        if normal(name) in self._folders_by_name:
+            source = self._source_by_name(name)
+        elif normal(name) in self._project_names:
+            source = self._source_of_build("", self._repository.folder or ".")
+        else:
+            return None
+        return source if source and source.dockerfile else None
+
+    def of_build(self, build: Build) -> Source | None:
+        """Return the source that a build names, or None if its folder doesn't exist."""
+        if build.origin.file.path is None:
+            return None
+        folder = posixpath.dirname(self._repository.path_of(build.origin.file))
+        # A folder with only manifests and documentation has no code, so the root is built.
+        if not build.context and all(path.endswith(_NO_SOURCE) for path in self._repository.below(folder)):
+            folder = self._repository.folder
+        return self._source_of_build(folder, build.context or ".", build.dockerfile, build.target)
+
     @cached_property
     def _chosen_folders(self) -> dict[str, str]:
         return dict(self._repository.inventory.choice.folders)
@@ -109,15 +136,7 @@ class Folders:
         chosen = self._chosen_folders.get(program.component)
         if chosen is not None:
             return self._source_of_build("", relative_path(self._repository.tree.real(chosen), self._repository.root))
-        if build := program.build:
-            if build.origin.file.path is None:
-                return None
-            folder = posixpath.dirname(self._repository.path_of(build.origin.file))
-            # A folder with only manifests and documentation has no code, so the root is built.
-            if not build.context and all(path.endswith(_NO_SOURCE) for path in self._repository.below(folder)):
-                folder = self._repository.folder
-            return self._source_of_build(folder, build.context or ".", build.dockerfile, build.target)
-        return None
+        return self.of_build(program.build) if program.build else None
 
     def _named_source(self, program: Program) -> Source | None:
         """Return the source from a build file that names the image, or else from a folder with its name, or None."""
@@ -184,7 +203,7 @@ class Folders:
 
         # The code is where a dependency file is: next to the Dockerfile, in the context, or in a copied folder.
         places = (context_folder,) if dockerfile_path is None else (posixpath.dirname(dockerfile_path), context_folder)
-        code_folder = next(filter(self._has_dependency_file, places), None)
+        code_folder = next(filter(self.has_dependency_file, places), None)
         if code_folder is None and dockerfile_path is not None:
             image = read_image(FileText(self._repository, dockerfile_path), target, {})
             code_folder = self._copied_code_folder(image, context_folder)
@@ -201,10 +220,10 @@ class Folders:
         for source in sources:
             if path := self._repository.resolve(context, source):
                 folders.add(posixpath.dirname(path) if self._repository.is_file(path) else path)
-        candidates = list(filter(self._has_dependency_file, folders))
+        candidates = list(filter(self.has_dependency_file, folders))
         return candidates[0] if len(candidates) == 1 else None
 
-    def _has_dependency_file(self, folder: str) -> bool:
+    def has_dependency_file(self, folder: str) -> bool:
         requirements_files = self._repository.files_in(posixpath.join(folder, "requirements"))
         return any(
             map(

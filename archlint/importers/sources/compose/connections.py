@@ -160,7 +160,7 @@ def _all_connections(service: Service, directory: HostDirectory) -> Iterator[Ser
 
 def _connections_in_variables(service: Service, directory: HostDirectory) -> Iterator[ServiceConnection]:
     """Yield a connection for each service whose address is in this service's environment variables."""
-    image_technology = of_image(service.image_text)
+    image_technology = of_image(service.names.image)
     is_store = image_technology is not None and image_technology.section in ("datastores", "caches", "brokers")
     for variable in service.environment.values():
         # An `env_file` that all services share has the application's addresses, which a store does not read.

@@ -14,7 +14,7 @@ from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.notes import first_subjects, undefined_dependency
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.drafting.startup import state_heap_from_files
-from archlint.importers.drafting.technologies import collects_telemetry, is_for_operators, of_slug, store_behind
+from archlint.importers.drafting.technologies import is_for_operators, of_slug, store_behind
 from archlint.importers.sources.compose.clusters import cluster_name, clusters_of
 from archlint.importers.sources.compose.connections import (
     HostDirectory,
@@ -322,9 +322,9 @@ class ComposeDrafter:
         ports = service.spec["ports"].last
         proxy_label = proxy_label_origin(service)
         public_origin = proxy_label if ports is None else ports.origin
-        if service.is_worker or self._is_partial_project or collects_telemetry(service.key, service.image_text):
+        if service.is_worker or self._is_partial_project or service.watches:
             self._draft.workers.add(name)
-        if is_for_operators(service.key, service.image_text):
+        if service.is_for_operators:
             self._draft.side_doors.add(name)
         elif public_origin is not None and not service.is_worker:
             self._draft.entries.setdefault(name, public_origin)
@@ -482,10 +482,10 @@ class ComposeDrafter:
         callee = self._services[key]
         if key not in service.dependencies:
             component.given_address(target, origin)
-        if collects_telemetry(service.key, service.image_text) and not is_for_operators(callee.key, callee.image_text):
+        if service.watches and not is_for_operators(callee.names.workload, callee.names.image):
             if (component.name, target) not in self._dependency_pairs:
                 component.depend(target, origin.noted("only monitored, not required"), phase="control", required=False)
-        elif connection.telemetry or is_for_operators(callee.key, callee.image_text):
+        elif connection.telemetry or callee.is_for_operators:
             operations_origin = origin.noted("operations tooling, not on the request path")
             if self._becomes_dependency(component, key):
                 component.depend(target, operations_origin, required=False)
@@ -539,7 +539,7 @@ def _kind_by_addresses(kind: Kind, service: Service, reaches: Sequence[ServiceCo
         if is_named_like_a_store:
             technology = of_slug(reach.technology or "")  # implied by the scheme or the port
         else:
-            technology = store_behind(reach.scheme, service.key, service.image_text)
+            technology = store_behind(reach.scheme, service.key, service.names.image)
         if technology is not None and technology.section in HOLDS_DATA:
             return Kind(technology.section, technology, reach.origin.noted("inferred from its address"))
     return kind

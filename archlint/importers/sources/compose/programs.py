@@ -6,14 +6,14 @@ import posixpath
 from collections.abc import Callable, Iterator
 
 from archlint.importers.drafting.configuration import words_of
-from archlint.importers.sources.compose.environment import Variable, environment_of
+from archlint.importers.sources.compose.environment import Variable
 from archlint.importers.sources.compose.facts import DEFAULT_STOP_GRACE, data_mount_paths
-from archlint.importers.sources.compose.interpolation import UNKNOWN, Text
+from archlint.importers.sources.compose.interpolation import program_text
 from archlint.importers.sources.compose.layers import Layers
 from archlint.importers.sources.compose.service import Service
 from archlint.importers.sources.compose.volumes import volume_of
 from archlint.production.parts import UNKNOWN_TEXT, Part
-from archlint.production.programs import Build, Environment, ImageExpression, Mount, Program, Value
+from archlint.production.programs import Environment, ImageExpression, Mount, Program, Value
 
 
 def program_of(service: Service, name: str, configs: Layers, resolve: Callable[[str], str | None]) -> Program:
@@ -27,11 +27,11 @@ def program_of(service: Service, name: str, configs: Layers, resolve: Callable[[
     return Program(
         name,
         service.origin,
-        _program_text(service.image) if service.image else "",
+        program_text(service.image) if service.image else "",
         entrypoint=_command_words(service.spec["entrypoint"]),
         command=_command_words(service.spec["command"]),
         environment=Environment(variables, hidden="file" if may_have_more_variables else "nothing"),
-        build=_build(service.spec["build"]),
+        build=service.build,
         mounts=tuple(_mounts(service, configs)),
         resolve=resolve,
         defaults={} if service.spec["stop_grace_period"] or service.is_layer else {"deploy.drain": grace},
@@ -53,20 +53,15 @@ def _image_expression(service: Service) -> ImageExpression:
 def _ports(service: Service) -> Iterator[int]:
     """Yield the container ports under `ports` and `expose`."""
     for item in (*service.spec["ports"].each(), *service.spec["expose"].each()):
-        text = _program_text(service.spec.scope.text(item["target"] or item))
+        text = program_text(service.spec.scope.text(item["target"] or item))
         number = text.rpartition(":")[2].partition("/")[0]
         if number.isdecimal() and len(number) <= len("65535"):
             yield int(number)
 
 
-def _program_text(text: Text | None) -> str:
-    """Convert a Compose text to a string in which `UNKNOWN_TEXT` marks the unknown parts. None is wholly unknown."""
-    return UNKNOWN_TEXT if text is None else text.value.replace(UNKNOWN, UNKNOWN_TEXT)
-
-
 def _variable_value(variable: Variable, service: Service) -> Value:
     """Return the value of an environment variable for a program. A number from the developers' `.env` is unknown."""
-    text = _program_text(variable.text)
+    text = program_text(variable.text)
     origin = variable.origin
     # The text is already interpolated, so look for `$NAME` or `${NAME` in its source line.
     line = origin.file.text[origin.start : origin.start + 300].partition("\n")[0]
@@ -82,25 +77,11 @@ def _command_words(command: Layers) -> tuple[Value, ...] | None:
     if part is None:
         return None
     if part.is_list:
-        return tuple(Value(_program_text(command.scope.text(item)), item.origin) for item in part.each() if item.text())
+        return tuple(Value(program_text(command.scope.text(item)), item.origin) for item in part.each() if item.text())
     if not part.text():
         return ()
-    command_line = _program_text(command.text())
+    command_line = program_text(command.text())
     return tuple(Value(word, part.origin) for word in words_of([command_line]))
-
-
-def _build(build: Layers) -> Build | None:
-    """Return the context, Dockerfile, target and arguments of a service's `build`, or None if it has none."""
-    part = build["context"].last or build.last
-    if part is None:
-        return None
-    context = "." if part.is_mapping else _program_text(build.scope.text(part))
-    arguments = {
-        argument.key: Value(_program_text(argument.text), argument.origin)
-        for argument in environment_of(build["args"], build.scope)
-    }
-    path = build.scope.seen_from(part.file, context)
-    return Build(path, part.origin, build["dockerfile"].known(), build["target"].known(), arguments)
 
 
 def _mounts(service: Service, configs: Layers) -> Iterator[Mount]:
@@ -109,7 +90,7 @@ def _mounts(service: Service, configs: Layers) -> Iterator[Mount]:
 
     def text(part: Part) -> str:
         """Return the text of a value with its variables filled in."""
-        return _program_text(scope.text(part))
+        return program_text(scope.text(part))
 
     for item in service.spec["volumes"].each():
         volume = volume_of(item, text)

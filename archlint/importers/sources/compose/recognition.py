@@ -115,8 +115,7 @@ def _is_a_client_tool(service: Service) -> bool:
 
     A service that is restarted counts only if it makes backups.
     """
-    image = service.image
-    if image is None or of_image(image.value) is None or service.spec["ports"]:
+    if of_image(service.names.image) is None or service.spec["ports"]:
         return False
     if service.spec["healthcheck"] and not _tests_a_file(service):
         return False
@@ -136,15 +135,14 @@ def _tests_a_file(service: Service) -> bool:
 def _technology(service: Service) -> tuple[KnownTechnology, Origin] | None:
     """Return the technology of a service and the origin of the evidence, from its image or other signs; or None."""
     image_origin = service.spec["image"].origin or service.origin
-    text = service.image_text
-    technology = of_image(text, service.container_ports())
+    technology = of_image(service.names.image, service.container_ports())
     if technology is not None:
         is_sentinel = service.words[:1] == ["redis-sentinel"]  # it uses the Redis image, but holds no data
         return None if is_sentinel else (technology, image_origin)
     # An unknown image such as `${POSTGRES_IMAGE}` may still name its technology.
     raw = service.spec["image"].last
     variable = _VARIABLE_IMAGE.match(str(raw.value)) if raw is not None else None
-    if variable is not None and text.startswith(UNKNOWN):
+    if variable is not None and service.image_text.startswith(UNKNOWN):
         technology = of_slug(variable[1].lower().replace("_", "-"))
         if technology is not None:
             return technology, image_origin.noted("inferred from the variable name")
@@ -197,7 +195,7 @@ def _technology_by_health_check(service: Service) -> tuple[KnownTechnology, Orig
 def _technology_by_name(service: Service) -> tuple[KnownTechnology, Origin] | None:
     """Return the store or broker technology that the service is named after, unless its image contradicts that."""
     # Drop a trailing number, as in `redis-1`.
-    name = re.sub(r"(?:[-_.]|(?<!\d))\d+$", "", service.key.lower())
+    name = re.sub(r"(?:[-_.]|(?<!\d))\d+$", "", service.names.workload.lower())
     technology = of_slug(name)
     if technology is None or technology.section not in HOLDS_DATA or is_namesake(name, service.container_ports()):
         return None

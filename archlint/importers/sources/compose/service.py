@@ -9,13 +9,15 @@ from functools import cached_property
 from archlint.importers.drafting.configuration import words_of
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.sources import Sources
-from archlint.importers.drafting.technologies import WORKERS
+from archlint.importers.drafting.technologies import WORKERS, Names, collects_telemetry, is_for_operators
 from archlint.importers.reading.extents import extent_of_values
 from archlint.importers.selection.gaps import Gap, key_of_location
 from archlint.importers.sources.compose.environment import Variable, environment_of, variables_of
-from archlint.importers.sources.compose.interpolation import Text, without_tokens
+from archlint.importers.sources.compose.interpolation import Text, program_text, without_tokens
 from archlint.importers.sources.compose.layers import Layers
+from archlint.importers.sources.products import identifying_names
 from archlint.production.parts import Origin, Part, SourceError, SourceFile
+from archlint.production.programs import Build, Value
 
 _WORD_SEPARATOR = re.compile(r"[^A-Za-z0-9]+")
 _PROCESS_LISTERS = frozenset({"ps", "pgrep", "pidof"})
@@ -60,6 +62,38 @@ class Service:
     def image_text(self) -> str:
         """Return the image as a string, or "" if it isn't set."""
         return self.image.value if self.image is not None else ""
+
+    @cached_property
+    def names(self) -> Names:
+        """Return the service name and the image that may identify a known product."""
+        names = Names(self.key, self.image_text)
+        ports = list(self.container_ports())
+        return identifying_names(names, self.words, ports, self.sources.searched, self.build)
+
+    @property
+    def watches(self) -> bool:
+        """Return whether the service collects the telemetry of others."""
+        return collects_telemetry(self.names.workload, self.names.image)
+
+    @property
+    def is_for_operators(self) -> bool:
+        """Return whether the service is a tool for operators, so that no request waits for it."""
+        return is_for_operators(self.names.workload, self.names.image)
+
+    @cached_property
+    def build(self) -> Build | None:
+        """Return the context, Dockerfile, target and arguments of `build`, or None if it isn't set."""
+        build = self.spec["build"]
+        part = build["context"].last or build.last
+        if part is None:
+            return None
+        context = "." if part.is_mapping else program_text(build.scope.text(part))
+        arguments = {
+            argument.key: Value(program_text(argument.text), argument.origin)
+            for argument in environment_of(build["args"], build.scope)
+        }
+        path = build.scope.seen_from(part.file, context)
+        return Build(path, part.origin, build["dockerfile"].known(), build["target"].known(), arguments)
 
     @cached_property
     def image_owner_and_name(self) -> tuple[str, str]:

@@ -59,7 +59,7 @@ def draft_from(sources: Sources, draft: Draft) -> None:
         draft.production.hidden += excluded
     _skip_unsupported_kinds(objects, sources)
     has_gaps = any(not entry.is_secret for entry in sources.inventory.of("unread"))
-    draft_objects(objects, draft, is_all_read=not (excluded or has_gaps))
+    draft_objects(objects, draft, sources.searched, is_all_read=not (excluded or has_gaps))
     _skip_objects_without_kind(sources, draft)
 
 

@@ -77,7 +77,7 @@ def recognise_stores(workloads: Sequence[Workload], objects: Objects) -> None:
             store = by_service.get((labels[0], namespace))
             if store is None or store is caller or store.runs is not None:
                 continue
-            if technology := store_behind(evidence.address.scheme, store.item.name, store.image):
+            if technology := store_behind(evidence.address.scheme, store.item.name, store.names.image):
                 store.section = technology.section
                 store.runs = ContainerTechnology(technology, evidence.origin.noted("inferred from its address"))
 

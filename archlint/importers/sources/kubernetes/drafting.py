@@ -11,6 +11,7 @@ from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.quantities import duration, size
 from archlint.importers.drafting.technologies import data_folder_of
 from archlint.importers.drafting.verdicts import state_verdicts
+from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.kubernetes import operators
 from archlint.importers.sources.kubernetes.amounts import amount, count_or_share
 from archlint.importers.sources.kubernetes.configuration import (
@@ -73,12 +74,14 @@ _TEMPORARY_DATA_FOLDER = re.compile(r"(?:--dbpath|--datadir|PGDATA|path\.data|-D
 _PART_OF = "app.kubernetes.io/part-of"
 
 
-def draft_objects(objects: Objects, draft: Draft, *, is_all_read: bool = True) -> None:
+def draft_objects(
+    objects: Objects, draft: Draft, repositories: Sequence[Repository], *, is_all_read: bool = True
+) -> None:
     """Write the components, fields, edges and notes of all objects into the draft.
 
     `is_all_read` says that no deployment file was left unread, so what is absent here really is absent.
     """
-    workloads = workloads_of(objects)
+    workloads = workloads_of(objects, repositories)
     recognise_stores(workloads, objects)
     draft.production.add(Production(objects, workloads=list(workloads)))
     workloads = _without_toolboxes(workloads, draft)

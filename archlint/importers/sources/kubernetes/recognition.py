@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from types import MappingProxyType
 
 from archlint.analysis.operations.support import is_release
-from archlint.importers.drafting.technologies import KnownTechnology, names_a_pooler, of_image, of_slug
+from archlint.importers.drafting.technologies import KnownTechnology, Names, names_a_pooler, of_image, of_slug
+from archlint.importers.selection.repository import Repository
+from archlint.importers.sources.products import identifying_names
 from archlint.production.containers import image_name
 from archlint.production.parts import Origin, Part
 from archlint.records import dataclass, replace
@@ -70,12 +72,28 @@ class ContainerTechnology:
     origin: Origin
 
 
-def recognise_technology(main: Part) -> ContainerTechnology | None:
-    """Return the known technology that a container runs; None if it is unknown, idle, or only a client of a store."""
+def names_of(name: str, main: Part, repositories: Sequence[Repository]) -> Names:
+    """Return the workload name and the image that may identify a known product."""
+    names = Names(name, main["image"].text() or "")
+    return identifying_names(names, _command_words(main), _ports(main), repositories)
+
+
+def _command_words(main: Part) -> list[str]:
+    return [word for key in ("command", "args") for part in main[key].each() for word in (part.text() or "").split()]
+
+
+def _ports(main: Part) -> list[int | None]:
+    return [port["containerPort"].integer() for port in main["ports"].each()]
+
+
+def recognise_technology(main: Part, image: str) -> ContainerTechnology | None:
+    """Return the known technology that a container runs; None if it is unknown, idle, or only a client of a store.
+
+    `image` is the image that identifies it: its own, or the base of one that the repository builds.
+    """
     if is_idle(main) or main["name"].text() in _WITHOUT_DATA:
         return None
-    ports = (port["containerPort"].integer() for port in main["ports"].each())
-    technology = of_image(main["image"].text() or "", ports)
+    technology = of_image(image, _ports(main))
     if technology is None:
         return _technology_by_port(main) or _technology_by_data_folder(main)
     command = main["command"][0].text() or main["args"][0].text() or ""
@@ -88,8 +106,7 @@ def recognise_technology(main: Part) -> ContainerTechnology | None:
 
 def is_idle(main: Part) -> bool:
     """Return whether a container only sleeps, so that people can open a shell in it."""
-    words = [word for key in ("command", "args") for part in main[key].each() for word in (part.text() or "").split()]
-    return _IDLE.fullmatch(" ".join(words)) is not None
+    return _IDLE.fullmatch(" ".join(_command_words(main))) is not None
 
 
 def _is_sentinel(main: Part) -> bool:

@@ -2,9 +2,23 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from archlint.importers.drafting.draft import Component, Section
-from archlint.importers.drafting.technologies import WORKERS, collects_telemetry, is_for_operators, is_load_generator
-from archlint.importers.sources.kubernetes.recognition import ContainerTechnology, is_idle, recognise_technology
+from archlint.importers.drafting.technologies import (
+    WORKERS,
+    Names,
+    collects_telemetry,
+    is_for_operators,
+    is_load_generator,
+)
+from archlint.importers.selection.repository import Repository
+from archlint.importers.sources.kubernetes.recognition import (
+    ContainerTechnology,
+    is_idle,
+    names_of,
+    recognise_technology,
+)
 from archlint.production import workloads as deployed
 from archlint.production.objects import Objects
 from archlint.records import dataclass
@@ -18,6 +32,7 @@ class Workload(deployed.Workload):
 
     section: Section
     runs: ContainerTechnology | None
+    names: Names
     name: str = ""
     service: str | None = None
     component: Component | None = None
@@ -40,12 +55,12 @@ class Workload(deployed.Workload):
     @property
     def watches(self) -> bool:
         """Return whether the workload collects the telemetry of others."""
-        return collects_telemetry(self.item.name, self.image)
+        return collects_telemetry(self.names.workload, self.names.image)
 
     @property
     def is_for_operators(self) -> bool:
         """Return whether the workload is a tool for operators, so that no request waits for it."""
-        return is_for_operators(self.item.name, self.image)
+        return is_for_operators(self.names.workload, self.names.image)
 
     @property
     def works_in_background(self) -> bool:
@@ -68,21 +83,24 @@ class Workload(deployed.Workload):
         return self.component
 
 
-def workloads_of(objects: Objects) -> list[Workload]:
+def workloads_of(objects: Objects, repositories: Sequence[Repository] = ()) -> list[Workload]:
     """Return the workloads among the objects, each with its manifest section and technology."""
-    return [_classify_workload(workload) for workload in deployed.workloads_of(objects)]
+    return [_classify_workload(workload, repositories) for workload in deployed.workloads_of(objects)]
 
 
-def _classify_workload(workload: deployed.Workload) -> Workload:
+def _classify_workload(workload: deployed.Workload, repositories: Sequence[Repository]) -> Workload:
     """Return the workload with its section (job, client, store or service) and its technology."""
     kind = workload.kind
     main = workload.main
+    names = names_of(workload.item.name, main, repositories)
     recognised: ContainerTechnology | None = None
     section: Section = "services"
     if kind in deployed.WORKING or (kind == "Pod" and workload.pod["restartPolicy"].text() in ("Never", "OnFailure")):
         section = "jobs"
     elif is_load_generator(workload.item.name, workload.image):
         section = "clients"
-    elif (recognised := recognise_technology(main)) is not None:
+    elif (recognised := recognise_technology(main, names.image)) is not None:
         section = recognised.technology.section
-    return Workload(workload.item, workload.template, workload.labels, workload.containers, main, section, recognised)
+    return Workload(
+        workload.item, workload.template, workload.labels, workload.containers, main, section, recognised, names
+    )
