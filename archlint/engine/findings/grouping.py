@@ -10,10 +10,13 @@ import re
 from collections.abc import Hashable
 
 from archlint.engine.findings.results import ReportedFinding
-from archlint.manifest.field_paths import item_of
+from archlint.manifest.field_paths import component_of, item_of
 from archlint.manifest.models import EDGE_KEYS
 
 _WORD = re.compile(r"\b\w+")
+_NAME = re.compile(r"[\w-]+")
+_SPAN = re.compile(r"(?<!\w)'(?P<quoted>[^'\s]+)'|`[^`]*`|[\w-]+")
+"""A quoted name, a piece of code, or a word."""
 _MASKED_NAME = re.compile(r"\*(?:[-/.](?:\*|\d+))+")
 
 
@@ -25,7 +28,12 @@ def cause_key(finding: ReportedFinding) -> Hashable:
 
 def similarity_key(finding: ReportedFinding) -> Hashable:
     """Return a key that is equal for findings of one rule that differ only in their subject."""
-    return finding.selector, _without_names(finding.full_message, finding), cause_key(finding)
+    refusals = [f"{row.name} {row.text}" for row in finding.evidence if row.is_refusal]
+    # The ignores and the offer to revert are left out, because a group prints those of all its members.
+    fixes = [alternative.full_text for alternative in finding.alternatives]
+    text = "\n".join([finding.full_message, *fixes, finding.hint, *refusals])
+    text = text.replace(f"{finding.file}:{finding.place.line}", "")
+    return finding.selector, finding.severity, finding.cause, _without_subject(text, finding)
 
 
 def kind_of_fix(finding: ReportedFinding) -> Hashable:
@@ -39,12 +47,40 @@ def general_fix(finding: ReportedFinding) -> str:
     return _without_names(finding.remedy.replace(f"{finding.file}:{finding.place.line}", ""), finding)
 
 
+def _subject_names(finding: ReportedFinding) -> list[str]:
+    """Return the names of a finding's component, its object, and the other end of its call or topic."""
+    link = item_of(finding.path, EDGE_KEYS)
+    return list(filter(None, (finding.component, str(finding.address or ""), link.name if link else "")))
+
+
+def _without_subject(text: str, finding: ReportedFinding) -> str:
+    """Return the text without the subject's names, and without their words in related names such as 'OrdersDlq'.
+
+    Prose stays as it is, so that a function named `stream` doesn't change "a bad stream record".
+    """
+    from archlint.name_words import words_of_name  # a run without findings doesn't need it
+
+    # The component at risk may differ from that of the field to change, as a consumer does from its queue.
+    _, route_at_risk = finding.subject
+    names = [*_subject_names(finding), *component_of(route_at_risk)[1:]]
+    own_words = {word for name in names for word in words_of_name(name)}
+    whole_names = {part for name in names for part in _NAME.findall(name) if not part.isdigit()}
+
+    def mask_code(code: re.Match[str]) -> str:
+        return "*" if code[0] in whole_names else code[0]
+
+    def mask(span: re.Match[str]) -> str:
+        if span["quoted"]:
+            return f"'{' '.join(word for word in words_of_name(span['quoted']) if word not in own_words)}'"
+        is_prose = span[0].isalpha() and span[0] in (span[0].lower(), span[0].capitalize())
+        return span[0] if is_prose else _NAME.sub(mask_code, span[0])
+
+    return _SPAN.sub(mask, text)
+
+
 def _without_names(text: str, finding: ReportedFinding) -> str:
     """Return the text with `*` for each name of the finding's subject, also inside a name such as `use-web`."""
-    names = [finding.component, str(finding.address or "")]
-    if link := item_of(finding.path, EDGE_KEYS):
-        names.append(link.name)
-    words = {word for name in names for word in _WORD.findall(name) if not word.isdigit()}
+    words = {word for name in _subject_names(finding) for word in _WORD.findall(name) if not word.isdigit()}
     for word in words:
         text = _without_word(text, word)
     # Collapse a name of several parts, such as `*-*-2`, into one `*`.

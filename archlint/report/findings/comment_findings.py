@@ -12,7 +12,7 @@ from archlint.phrases import counted, listed, with_full_stop
 from archlint.report.findings.comment_text import Writer, bullets, code_of, cut, first_that_fit, size_of
 from archlint.report.findings.edits import name_of, sentence_of
 from archlint.report.findings.fix_choices import CHOOSE_ONE, choices_of, shared_advice
-from archlint.report.findings.folding import separate_repeats, subject_of
+from archlint.report.findings.folding import fold_repeats, subject_of
 from archlint.report.findings.notes import calculation
 
 if TYPE_CHECKING:
@@ -67,8 +67,7 @@ class Findings:
         text = self._writer.text
         items = self._cause_sentences(group)
         if group.others:
-            places = list(dict.fromkeys(map(self._named_place, group.others)))
-            items.append(f"Also at {', '.join(cut(_ROOM_FOR_PLACES, places))}.")
+            items.append(f"Also at {self._named_places(group.others)}.")
         items += (text(with_full_stop(remark)) for remark in finding.remarks)
         items += (text(f"Assumes: {assumption}.") for assumption in finding.assumptions)
         items += self._fix_items(finding)
@@ -103,13 +102,15 @@ class Findings:
         """Return a list item for each same-cause finding that may need its own fix. Similar fixes are shown once."""
         items = []
         shown_fixes = {kind_of_fix(group.finding)}
-        for repeat in separate_repeats([group.finding, *group.others]):
+        for fold in fold_repeats(group):
+            repeat = fold.finding
             text = with_full_stop(repeat.summary or repeat.message)
             if with_fixes and repeat.remedy and (kind := kind_of_fix(repeat)) not in shown_fixes:
                 shown_fixes.add(kind)
                 text = f"{with_full_stop(repeat.message)} Fix: {repeat.remedy}"
             rule = self._writer.text(f"{repeat.selector} ({repeat.severity.label})")
-            items.append(f"Also {rule} at {self._named_place(repeat)}: {self._writer.text(text)}")
+            places = self._named_places([repeat, *fold.others])
+            items.append(f"Also {rule} at {places}: {self._writer.text(text)}")
         return cut(_ROOM_FOR_REPEATS, items)
 
     def _title(self, finding: ReportedFinding) -> str:
@@ -122,6 +123,9 @@ class Findings:
     def _named_place(self, finding: ReportedFinding) -> str:
         subject = subject_of(finding)
         return f"{self._place(finding)} ({self._writer.text(subject)})" if subject else self._place(finding)
+
+    def _named_places(self, findings: Sequence[ReportedFinding]) -> str:
+        return ", ".join(cut(_ROOM_FOR_PLACES, list(dict.fromkeys(map(self._named_place, findings)))))
 
     def _ways_to_accept(self, group: Fold) -> list[str]:
         """Return sentences on how to suppress the group's findings. Lines that need the same comment share one."""
@@ -202,7 +206,7 @@ class Findings:
             text(f"{label}: {value}") for label, value in calculation(finding) if (label, value) not in already_shown
         ]
         # The finding itself names its repeats.
-        named = {(repeat.file, repeat.place) for repeat in finding.repeats}
+        named = {(repeat.file, repeat.place) for repeat in (*finding.repeats, *group.others)}
         related = (other for other in finding.related if (other.file, other.place) not in named)
         items += (text(f"related: {other.message} ({other.file}:{other.place.line})") for other in related)
         if finding.source is not None:

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Hashable, Iterable, Sequence
+from collections.abc import Container, Hashable, Iterable, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.grouping import cause_key, kind_of_fix, similarity_key
 from archlint.engine.reporting.causes import distinct_findings, is_source_line_cause, shared_value_cause
 from archlint.manifest.field_paths import item_of
 from archlint.manifest.models import EDGE_KEYS
-from archlint.records import dataclass
+from archlint.records import dataclass, replace
 from archlint.report.findings.ranking import rank_findings, split_manifest_errors
 from archlint.report.style import visible
 
@@ -19,6 +19,8 @@ if TYPE_CHECKING:
 
 LARGEST_UNFOLDED = 10
 PLACES_SHOWN = 5
+MOST_PLACES = 20
+"""How many further places of a repeated mistake the `text` format lists."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,12 +48,19 @@ def place_of(finding: ReportedFinding | RelatedPlace) -> str:
 
 def subject_of(finding: ReportedFinding) -> str:
     """Return the component or object of a finding, or a call such as `api -> stripe`."""
-    owner = finding.component or str(finding.address or "")
+    owner = _short_name(finding.component) or str(finding.address or "")
     link = item_of(finding.path, EDGE_KEYS)
     if link is None:
         return visible(owner)
     arrow = "<-" if link.list_key == "consumes" else "->"
-    return visible(f"{owner} {arrow} {link.name}" if owner else link.name)
+    target = _short_name(link.name)
+    return visible(f"{owner} {arrow} {target}" if owner else target)
+
+
+def _short_name(name: str) -> str:
+    """Return `orders` for `orders/orders`, because an imported queue is a broker with one topic of the same name."""
+    broker, _, topic = name.partition("/")
+    return broker if broker == topic else name
 
 
 def named_place(finding: ReportedFinding) -> str:
@@ -87,11 +96,59 @@ def _folds(findings: Sequence[ReportedFinding]) -> tuple[Fold, ...]:
     return tuple(folds)
 
 
-def fold_similar(findings: Iterable[ReportedFinding]) -> list[Fold]:
-    """Return the unsuppressed findings, the worst first. Those of one rule that differ only in names are one fold."""
+def fold_similar(findings: Iterable[ReportedFinding], worse: Container[str] = ()) -> list[Fold]:
+    """Return the unsuppressed findings, the worst first. Those of one rule that differ only in names are one fold.
+
+    `worse` has the fingerprints of those that a change made worse, which stay apart from new ones.
+    """
+    unsuppressed = [finding for finding in findings if finding.suppressed is None]
+    # Merging adds remarks that name the repeats, so the findings are compared as they were before it.
+    unmerged = {_identity(finding): finding for finding in unsuppressed}
+
+    def key_of(finding: ReportedFinding) -> Hashable:
+        return similarity_key(unmerged[_identity(finding)]), finding.fingerprint in worse
+
+    groups: dict[Hashable, list[ReportedFinding]] = {}
+    for finding in rank_findings(distinct_findings(unsuppressed, one_fix_resolves)):
+        key = key_of(finding)
+        copies = {id(repeat): repeat for repeat in finding.repeats if key_of(repeat) == key}
+        in_remarks = {id(repeat) for repeat in finding.repeats if one_fix_resolves(finding, repeat)}
+        if key in groups and not in_remarks.issubset(copies):
+            key = id(finding)  # only its own remarks name these repeats, and a group shows those of its first
+        if key not in groups:
+            copies = {identity: repeat for identity, repeat in copies.items() if identity not in in_remarks}
+        if copies:
+            finding = replace(finding, repeats=tuple(repeat for repeat in finding.repeats if id(repeat) not in copies))
+        groups.setdefault(key, []).extend((finding, *copies.values()))
+    return [Fold(first, tuple(others)) for first, *others in groups.values()]
+
+
+def _identity(finding: ReportedFinding) -> Hashable:
+    return finding.fingerprint, finding.order, finding.message
+
+
+def merge_similar(findings: Iterable[ReportedFinding]) -> list[ReportedFinding]:
+    """Return one finding for each fold of similar ones, with the places, edits and ignores of the others."""
+    return [_with_others(fold) if fold.others else fold.finding for fold in fold_similar(findings)]
+
+
+def _with_others(fold: Fold) -> ReportedFinding:
+    members = (fold.finding, *fold.others)
+    edits = {edit.text: edit for member in members[: MOST_PLACES + 1] for edit in member.edits}
+    return replace(
+        fold.finding,
+        similar=fold.others,
+        edits=tuple(edits.values()),
+        needed_ignores=tuple(dict.fromkeys(ignore for member in members for ignore in member.needed_ignores)),
+        waiver_advice=tuple(dict.fromkeys(sentence for member in members for sentence in member.waiver_advice)),
+    )
+
+
+def fold_repeats(fold: Fold) -> list[Fold]:
+    """Return the repeats that may need their own fix. Those that differ only in names are one fold if `fold` is one."""
     groups: defaultdict[Hashable, list[ReportedFinding]] = defaultdict(list)
-    for finding in rank_findings(distinct_findings(findings, one_fix_resolves)):
-        groups[similarity_key(finding)].append(finding)
+    for repeat in separate_repeats([fold.finding, *fold.others]):
+        groups[similarity_key(repeat) if fold.others else id(repeat)].append(repeat)
     return [Fold(first, tuple(others)) for first, *others in groups.values()]
 
 

@@ -7,7 +7,16 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.plugin import INFO, Severity
-from archlint.report.findings.folding import changed_values, place_of, separate_repeats, subject_of
+from archlint.report.findings.folding import (
+    MOST_PLACES,
+    Fold,
+    changed_values,
+    fold_repeats,
+    named_place,
+    place_of,
+    separate_repeats,
+    subject_of,
+)
 from archlint.report.style import paint, wrapped
 
 if TYPE_CHECKING:
@@ -27,7 +36,7 @@ def short_lines(findings: Sequence[ReportedFinding], options: RenderOptions) -> 
     """Yield a summary line for each ranked finding, followed by any edits, repeats and advice on suppressing it."""
     is_crowded = sum(1 + len(finding.repeats) for finding in findings if finding.severity > INFO) > MOST_LISTED
     for first, *others in _groups(findings):
-        yield from _entry(first, len(others), options)
+        yield from _entry(first, sum(1 + len(other.similar) for other in others), options)
         if first.edits:
             yield from wrapped(changed_values(first), options.columns, _INDENT * 2, _INDENT * 2)
         limit = _FEWEST_REPEAT_LINES if is_crowded or first.severity == INFO else _MOST_REPEAT_LINES
@@ -44,23 +53,47 @@ def repeat_lines(
     limit: int = _MOST_REPEAT_LINES,
     details: Callable[[ReportedFinding], Iterable[str]] = lambda _: (),
 ) -> Iterator[str]:
-    """Yield a line for each repeat that may need its own fix. Above the limit, the last line counts the rest."""
-    repeats = separate_repeats(findings)
-    shown = repeats
+    """Yield the other places of the first finding's mistake, then a line for each repeat that may need its own fix.
+
+    Above the limit, the last line counts the rest.
+    """
+    first = findings[0]
     # Every printed ignore must belong to a finding that is shown.
-    if len(repeats) > limit and not _needs_extra_ignores(findings):
-        shown = repeats[: limit - 1]
-    summaries = Counter(map(_in_short, (findings[0], *shown)))
-    for repeat in shown:
+    shows_all = _needs_extra_ignores(findings)
+    if first.similar:
+        yield from wrapped(f"Also at {_places(first.similar, shows_all)}.", options.columns, indent, indent + _INDENT)
+    repeats = _repeats(findings)
+    shown = repeats if shows_all or len(repeats) <= limit else repeats[: limit - 1]
+    summaries = Counter(map(_in_short, (first, *(fold.finding for fold in shown))))
+    for fold in shown:
+        repeat = fold.finding
         summary = _in_short(repeat)
         if summaries[summary] > 1 and (subject := subject_of(repeat)):
             summary += f" ({subject})"
-        severity = "" if repeat.severity == findings[0].severity else f" ({repeat.severity.label})"
+        severity = "" if repeat.severity == first.severity else f" ({repeat.severity.label})"
         text = f"Also {repeat.selector}{severity} at {repeat.file}:{repeat.place.line}: {summary}"
+        if fold.others:
+            text += f", and the same at {_places(fold.others, shows_all)}"
         yield from wrapped(text, options.columns, indent, indent + _INDENT)
         yield from details(repeat)
-    if rest := len(repeats) - len(shown):
+    if rest := sum(1 + len(fold.others) for fold in repeats[len(shown) :]):
         yield f"{indent}Also {rest:,} more (`--format json` lists all)"
+
+
+def _repeats(findings: Sequence[ReportedFinding]) -> list[Fold]:
+    """Return the repeats of the findings that share an entry, and of those that are similar to them."""
+    first, *others = [member for finding in findings for member in (finding, *finding.similar)]
+    if first.similar:
+        return fold_repeats(Fold(first, tuple(others)))
+    return [Fold(repeat) for repeat in separate_repeats([first, *others])]
+
+
+def _places(findings: Sequence[ReportedFinding], shows_all: bool) -> str:
+    """Return the places of the findings with their subjects. Above the limit, the rest are counted."""
+    places = list(dict.fromkeys(map(named_place, findings)))
+    if shows_all or len(places) <= MOST_PLACES:
+        return ", ".join(places)
+    return f"{', '.join(places[:MOST_PLACES])} and {len(places) - MOST_PLACES:,} more (`--format json` lists all)"
 
 
 def _needs_extra_ignores(findings: Sequence[ReportedFinding]) -> bool:

@@ -18,7 +18,7 @@ from archlint.report.findings.block import block, unproven_lines
 from archlint.report.findings.core_risks import worst_core_risks
 from archlint.report.findings.excerpt import Sources
 from archlint.report.findings.fix_choices import choices_of
-from archlint.report.findings.folding import one_fix_resolves, separate_repeats
+from archlint.report.findings.folding import merge_similar, one_fix_resolves, separate_repeats
 from archlint.report.findings.notes import grounds
 from archlint.report.findings.one_line_findings import MOST_LISTED, UNKNOWN_TECHNOLOGY, short_lines
 from archlint.report.findings.ranking import rank_findings, split_manifest_errors, worst_of_each_check
@@ -51,13 +51,17 @@ class _Selection:
     @property
     def size(self) -> int:
         """Return the estimated number of lines that the findings take."""
-        lines = len(self.listed) + len(separate_repeats(self.listed))
+        lines = (
+            len(self.listed)
+            + len(separate_repeats(self.listed))
+            + sum(bool(finding.similar) for finding in self.listed)
+        )
         return sum(map(_size_of_whole, self.whole)) + _HEADER_SIZE + min(lines, MOST_LISTED)
 
 
 def render(report: Report, options: RenderOptions) -> str:
     """Return the default report: header, manifest errors, findings, questions and verdict."""
-    errors, findings = _split_errors(distinct_findings(report.findings, one_fix_resolves))
+    errors, findings = _split_errors(report.findings)
     sources = Sources(report.sources)
     error_lines = [line for error in errors for line in block(error, sources, options)]
     unproven = unproven_lines([finding for finding in findings if finding.unproven], options)
@@ -129,7 +133,7 @@ def _size_of_other_parts(report: Report, errors: Sequence[ReportedFinding], unpr
 def _size_of_whole(finding: ReportedFinding) -> int:
     """Estimate the lines that a finding takes in full at 100 columns, from its fixes, cautions and notes."""
     sentences = sum(1 + len(choice.precautions) for choice in choices_of(finding))
-    notes = len(list(grounds(finding))) + len(separate_repeats([finding]))
+    notes = len(list(grounds(finding))) + len(separate_repeats([finding])) + bool(finding.similar)
     return _FINDING_SIZE + _SENTENCE_SIZE * sentences + notes
 
 
@@ -184,6 +188,9 @@ def _listed_information(
 
 
 def _split_errors(findings: Sequence[ReportedFinding]) -> tuple[list[ReportedFinding], list[ReportedFinding]]:
-    """Return the manifest errors that are shown whole, and all other findings."""
+    """Return the manifest errors that are shown whole, and all other findings, with each repeated mistake once."""
     errors, others = split_manifest_errors(findings)
-    return errors[:_ERRORS_SHOWN], [*errors[_ERRORS_SHOWN:], *others]
+    errors = list(distinct_findings(errors, one_fix_resolves))
+    unproven = distinct_findings((finding for finding in others if finding.unproven), one_fix_resolves)
+    proven = merge_similar(finding for finding in others if not finding.unproven)
+    return errors[:_ERRORS_SHOWN], [*errors[_ERRORS_SHOWN:], *proven, *unproven]

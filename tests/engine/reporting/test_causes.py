@@ -233,5 +233,6 @@ def test_one_line_of_a_module_is_one_warning_although_each_call_has_its_own_zone
     (tmp_path / "files/main.tf").write_text('variable "replication" {}\n' + account)
     (tmp_path / "main.tf").write_text("".join(call % name for name in ("scans", "forms", "letters")))
     report = archlint("check", "--from", "auto", str(tmp_path), "--objective", "99.9%", "--select", "LAW121").out
-    assert report.count("warning LAW121") == warnings
+    assert report.count("warning LAW121") == 1
+    assert f"Passed: {warnings} warning" in report
     assert all(name in report for name in ("scans", "forms", "letters"))

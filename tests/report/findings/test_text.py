@@ -21,6 +21,7 @@ SYSTEMS = [*sorted(FIXTURES.glob("systems/*.archlint.yaml")), *sorted(FIXTURES.g
 RISKY = sorted(FIXTURES.glob("checks/*/risky.yaml"))
 ANSWER = re.compile(r"    [a-z]\S+: ")
 HEADLINE = re.compile(r"^ *(.+):(\d+):(\d+): (?:error|warning|info) ([A-Z]{3}\d{3})", re.MULTILINE)
+OTHER_PLACES = re.compile(r"Also at (.*?\))\.")
 LONG = "parcel-tracking-production-notification-dispatcher-for-the-customer-portal"
 
 
@@ -63,7 +64,8 @@ def assert_nothing_is_cut(report):
         risks = [finding for finding in findings if finding.severity > INFO and not finding.unproven]
         for risk in risks:
             place = f"{risk.file}:{risk.place.line}:{risk.place.column}" if len(risks) <= 20 else ""
-            assert f"{place}: {risk.severity.label} {risk.selector}" in whole
+            is_other_place = any(f" {place} (" in f" {places}" for places in OTHER_PLACES.findall(flat(lines)))
+            assert f"{place}: {risk.severity.label} {risk.selector}" in whole or (place and is_other_place)
         for format in set(TEXT_FORMATS) - {"text"}:
             whole = flat([render(report, format, options)])
             assert all(flat([own.message]) in whole and own.file in whole for own in findings if not own.cause)
