@@ -86,6 +86,7 @@ def figures_contradict(system: System, analyses: Analyses) -> Iterator[Finding]:
     - an `own` availability that contradicts `own.failures` and `own.repair`, or is below the measured availability
     - `last-write-wins` in a datastore that is declared linearizable
     - a cached fallback on a write
+    - `consumers: none` on a topic that a service of the same system consumes
     - `acks: none` or `on_failure: drop` without a `reconciliation`, on a topic that guarantees delivery (a warning);
       `acks: none` also contradicts a broker's `rpo: 0s`
     - a `consensus.heartbeat` at least as long as the `election_timeout` (a warning)
@@ -186,6 +187,7 @@ def _component_contradictions(component: Component) -> Iterator[Contradiction]:
         yield from _heartbeat_contradictions(component)
     if isinstance(component, Topic):
         yield from _copy_contradictions(component)
+        yield from _consumer_contradictions(component)
     if isinstance(component, Datastore):
         yield from _consistency_contradictions(component)
     if isinstance(component, Caller):
@@ -329,6 +331,18 @@ def _copy_contradictions(topic: Topic) -> Iterator[Contradiction]:
             (Evidence("replication_factor", copies), Evidence("nodes", nodes)),
             "Set `replication_factor` to " + edit("replication_factor", nodes) + " or less.",
             WARNING,
+        )
+
+
+def _consumer_contradictions(topic: Topic) -> Iterator[Contradiction]:
+    """Yield a contradiction if a topic declares that it has no consumers, but its own system consumes it."""
+    if topic.spec.consumers != NONE:
+        return
+    if names := [consume.consumer.label for consume in topic.consumers if consume.system is topic.system]:
+        yield Contradiction(
+            "consumers",
+            f"it sets `consumers: none`, but is consumed by {listed_names(dict.fromkeys(names))}",
+            remedy="Remove `consumers` from the topic.",
         )
 
 

@@ -58,7 +58,7 @@ class TopicLoadSpec(Spec):
 class TopicSpec(Spec):
     """A topic, queue or stream."""
 
-    description: Label | None = stated("What the messages are. Include `no consumer` if this system has none.")
+    description: Label | None = stated("What the messages are.")
     owner: Label | None = stated("Team that owns the topic, if different from the broker's owner.")
     partitions: Count | None = stated("Number of partitions.")
     replication_factor: Count | None = stated("Replicas per partition, including the leader.")
@@ -79,6 +79,9 @@ class TopicSpec(Spec):
     )
     message_size: Bytes | None = stated("Size of the largest message.")
     load: TopicLoadSpec | None = stated("Incoming message rate, if the producers don't declare it.")
+    consumers: Literal["none", "elsewhere"] | None = stated(
+        "`none` if nothing consumes the topic, or `elsewhere` if something outside this system does."
+    )
     dead_letter: OrNone[Reference] | None = stated("Dead-letter topic for messages that can't be processed.")
     alert: Flag | None = stated("Whether messages waiting in this topic trigger an alert.")
     settings: Settings | None = stated("Topic-level configuration settings.")
