@@ -1425,6 +1425,7 @@ MODELS: dict[str, tuple[Any, Any, Any]] = {
         ('schema', 'message_schema', ('by kind', (('@mapping', ('model', 'MessageSchemaSpec')), ('@word', ('word', ('none',), ()))), False)),
         ('message_size', 'message_size', ('quantity', ('bytes',), 'high', 0.0)),
         ('load', 'load', ('model', 'TopicLoadSpec')),
+        ('consumers', 'consumers', ('word', ('none', 'elsewhere'), ())),
         ('dead_letter', 'dead_letter', ('by kind', (('@scalar', ('text', '^[A-Za-z0-9][A-Za-z0-9._-]*(/[A-Za-z0-9][A-Za-z0-9._-]*){0,2}$')), ('@word', ('word', ('none',), ()))), True)),
         ('alert', 'alert', ('flag',)),
         ('settings', 'settings', ('named', ('text', '\\S'), ('setting',))),
