@@ -176,6 +176,14 @@ def runs(component: Component, *slugs: str) -> bool:
     return running_as is not None and not set(slugs).isdisjoint(running_as.lineage)
 
 
+def has_terraform_lock_key(component: Datastore) -> bool:
+    """Return whether the component is a DynamoDB table with the key that Terraform requires for its state locks."""
+    if "LockID" not in (stated(component.spec, "partition_key"), stated(component.spec, "partition_key.name")):
+        return False
+    # A table that the manifest links to an application holds that application's locks.
+    return runs(component, "dynamodb") and all(edge.item.is_imported for edge in component.incoming)
+
+
 def is_home_made(component: Component) -> bool:
     """Return whether the component names no technology, or one that the catalogue does not know."""
     name = technology_of(component)

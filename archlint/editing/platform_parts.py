@@ -5,9 +5,9 @@ from __future__ import annotations
 from archlint.analysis.orchestration import PLATFORMS, is_platform
 from archlint.analysis.technology import does, runs
 from archlint.editing.main_entry import reached_from
-from archlint.importers.drafting.technologies import is_for_operators
+from archlint.importers.drafting.technologies import is_known_tool
 from archlint.importers.importing import Imported
-from archlint.knowledge.words import word_list, word_set
+from archlint.knowledge.words import word_set
 from archlint.name_words import words_of_name
 from archlint.production.identity import NOWHERE
 from archlint.system.elements import Component, Datastore, Service, System, stated
@@ -23,18 +23,11 @@ def platform_parts(system: System, imported: Imported) -> set[Component]:
     parts: set[Component] = set()
     for service in system.services.values():
         is_cluster = is_platform(service) or runs(service, *PLATFORMS)
-        is_tool = _is_tool(service.name, images.get(service.name, "")) or _is_in_system_namespace(service, imported)
+        image = images.get(service.name, "")
+        is_tool = is_known_tool(service.name, image) or _is_in_system_namespace(service, imported)
         if is_cluster or is_tool or (service not in reached and _is_helper(service)):
             parts.add(service)
     return parts
-
-
-def _is_tool(name: str, image: str) -> bool:
-    """Return whether a name or an image is that of a well-known tool."""
-    image_name = image.rpartition("/")[2].partition(":")[0]
-    texts = ["-".join(words_of_name(text, digits="attach")) for text in (name, image_name)]
-    is_listed = any(f"-{tool}-" in f"-{text}-" for tool in word_list("tool of a platform") for text in texts)
-    return is_listed or is_for_operators(name, image)
 
 
 def _is_in_system_namespace(service: Service, imported: Imported) -> bool:

@@ -225,8 +225,7 @@ def _gap_finder(outcomes: Outcomes, linked: LinkedManifests, settings_of: Settin
         unused = [element for element in uncalled if element.system is system]
         checks = settings_of(system.document.name).checks
         draft = linked.drafts.of.get(system.document.name)
-        not_production = draft.not_production if draft else set()
-        gaps = GapFinder(system, unknown().get(system, {}), analyses, checks, unused, not_production).gaps()
+        gaps = GapFinder(system, unknown().get(system, {}), analyses, checks, unused, draft).gaps()
         if asked := [raised for raised in outcomes.asked if raised.finding.at.system is system]:
             from archlint.engine.questions.of_plugins import questions_of_plugins
 

@@ -171,6 +171,13 @@ def checks_of_risks() -> frozenset[str]:
 
 
 @cache
+def checks_of_risks_alone() -> frozenset[str]:
+    """Return those of `checks_of_risks` that no answer on another topic, such as slow calls, leads to."""
+    of_other_topics = (answer for answer in ordinary_answers() if answer.topic not in RISKS)
+    return checks_of_risks().difference(code for answer in of_other_topics for code in answer.codes)
+
+
+@cache
 def joint_questions() -> dict[str, JointQuestion]:
     """Return the questions that ask several components for one fact, by the name of their group."""
     rows = rows_of("joint_questions.tsv")

@@ -76,6 +76,10 @@ class Production:
     """The programs that workloads run, in all formats. If a component has several, the first is used."""
     built_here: set[str] = field(default_factory=set)
     """The components whose program has its source in the repository."""
+    with_scheduler_code: set[str] = field(default_factory=set)
+    """The components whose source uses a library for scheduled tasks."""
+    state_stores: set[tuple[str, str]] = field(default_factory=set)
+    """The type and cloud name of each resource in which a Terraform backend keeps its state or locks."""
     monitoring: list[Monitoring[Resource]] = field(default_factory=list)
     """The alarms of each source that has any."""
     alarms: dict[str, Address] = field(default_factory=dict)
@@ -123,6 +127,7 @@ class Production:
         self.other_clusters |= other.other_clusters
         self.workloads += other.workloads
         self.resources += other.resources
+        self.state_stores |= other.state_stores
         self.moves += other.moves
         self.imports += other.imports
         self.hidden += other.hidden

@@ -53,6 +53,7 @@ _TEXT_STARTS = (
     rf"(?:Not (?:checked|compared|read|judged)|Environment|Set aside|Left out as not production)[:, ](?s:.*){_DATED}",
     _DATED,
     r"No more questions\. archlint |Questions may (?:follow once|be missing,) |The selected checks raise no ",
+    r"Only less likely risks are left ",
     r"Good to know \(--format full shows",
     rf"(?:assumed|Not (?:checked|compared|read|judged)|Environment|Set aside|Left out as not production)[:, ]"
     rf"(?s:.*)\n(?:{_COUNTS})",
@@ -90,6 +91,7 @@ _FIRST_LINE = re.compile(
     r"|Read .+: [\d,]+ files?, |(?:For information|Missing information|File roles) \(|Other questions"
     r"|Missing information [A-Z]"
     r"|No more questions|Questions may (?:follow once|be missing,) |The selected checks raise no "
+    r"|Only less likely risks are left "
     # What a change suppresses, relaxes or edits
     r"|(?:Suppressed|Suppressed earlier, but now worse|Extended|Expired|Not blocking): |This change "
     rf"|.+:\d+: {_CODE} is no longer checked: |[A-Z][a-z ]+: .+:\d|Deleted, and not covered by any check: "

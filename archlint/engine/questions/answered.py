@@ -109,7 +109,7 @@ def _sets_any(element: Element, *fields: str) -> bool:
     return any(stated(element.spec, field) not in (None, NONE) for field in fields)
 
 
-def _has_known_speed(consume: Element) -> bool:
+def has_known_speed(consume: Element) -> bool:
     """Return whether a consumer's speed is declared, directly or on a service that does nothing but consume."""
     if not isinstance(consume, Consume):
         return False
@@ -313,15 +313,6 @@ def _has_no_choice_of_hosts(component: Element) -> bool:
     return is_managed(component) or len(zones(component)) > 1
 
 
-def _cannot_run_timers(service: Element) -> bool:
-    """Return whether the service is a function, or a product such as a proxy that runs none of the team's code."""
-    if not isinstance(service, Component):
-        return False
-    technology = known_technology(service)
-    is_product = technology is not None and technology.kinds[0] in ("network", "broker", "cache", "datastore")
-    return is_product or behaves(service, "runs-requests-apart")
-
-
 def _waits_before_retries(call: Element) -> bool:
     """Return whether the call declares a base or a maximum delay for its retries."""
     return _sets_any(call, "retries.base", "retries.max")
@@ -342,8 +333,8 @@ def _has_connections_by_plan(store: Element) -> bool:
 
 _FOLLOWS_FROM_OTHERS: Mapping[str, Callable[[Element], bool]] = {
     **dict.fromkeys(LOAD_FIELDS, gets_load_from_flows),
-    "per_instance": _has_known_speed,
-    "processing.mean": _has_known_speed,
+    "per_instance": has_known_speed,
+    "processing.mean": has_known_speed,
     "capacity.per_replica": _has_known_rate,
     "capacity.service_time": _has_known_time,
     "capacity.writes": partial(_is_only_accessed_by, "read"),
@@ -370,7 +361,6 @@ _FOLLOWS_FROM_OTHERS: Mapping[str, Callable[[Element], bool]] = {
     "failover.time": _has_no_failover,
     "deploy.max_surge": lambda service: not stated(service.spec, "singleton"),
     "domains": _has_no_choice_of_hosts,
-    "singleton": _cannot_run_timers,
     "scheduling.anti_affinity": lambda component: not _is_scheduled(component) or _is_kept_apart(component),
     "scheduling.disruption_budget": lambda component: not _is_scheduled(component),
     "deploy.strategy": lambda component: not _is_scheduled(component),

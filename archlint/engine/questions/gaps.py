@@ -18,7 +18,7 @@ from archlint.engine.findings.places import concrete_path
 from archlint.engine.findings.priority import reach
 from archlint.engine.findings.results import Question
 from archlint.engine.findings.scope import Unevaluated
-from archlint.engine.questions.answered import is_worth_asking
+from archlint.engine.questions.answered import has_known_speed, is_worth_asking
 from archlint.engine.questions.capacities import needed_capacity
 from archlint.engine.questions.open_loads import LOAD_FIELDS, open_loads, publishes_without_share
 from archlint.engine.questions.scope import QuestionScope
@@ -37,6 +37,7 @@ from archlint.system.elements import (
     NONE,
     Call,
     Component,
+    Consume,
     Datastore,
     Element,
     Path,
@@ -48,6 +49,7 @@ from archlint.system.elements import (
 
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
+    from archlint.engine.live.joining import JoinedManifest
     from archlint.engine.questions.missing_users import MissingUser
 
 _MAX_CANDIDATES = 100
@@ -109,7 +111,7 @@ class CandidateAnswer:
     `answer` is its index in `ordinary_answers()`. `partner` has the answer that is tried together with it. `specific`
     are the paths at which a declared fact in this system points to the risk. `value` is the answer, as YAML.
     `may_have_threshold` means that its question may name the value at which the finding begins.
-    `raised_by` is that of the answer, or `few` once the system has answered a question that is asked only once.
+    `raised_by` is that of the answer, or `few` where this system makes the answer unlikely.
     """
 
     answer: int
@@ -169,7 +171,7 @@ class _MissedField:
 class GapFinder:
     """Finds the gaps of one system. `checks` are those that ran, `unused` is what nothing calls.
 
-    `not_production` names the components that may belong to another environment. `only` limits the elements.
+    `draft` has its deployment files, if any were read. `only` limits the elements.
     """
 
     def __init__(
@@ -179,7 +181,7 @@ class GapFinder:
         analyses: Analyses,
         checks: Sequence[Check],
         unused: Sequence[Element],
-        not_production: Container[str],
+        draft: JoinedManifest | None,
         only: Container[Element] | None = None,
     ) -> None:
         self._system = system
@@ -188,7 +190,9 @@ class GapFinder:
         self._checks = checks
         self._codes = {check.code for check in checks}
         self._codes_of_unused = [check.code for check in checks if Trait.UNUSED_COMPONENT in check.traits]
-        self._scope = QuestionScope(system, not_production, only)
+        self._draft = draft
+        not_production = draft.not_production if draft else ()
+        self._scope = QuestionScope(system, not_production, only, draft.state_stores if draft else ())
         self._max_places = _MAX_CANDIDATES if only is None else None
         self._codes_of_topics = [check.code for check in checks if check.asks == "consumes"]
         self._flows = list(filter(self._scope.includes, system.flows.values()))
@@ -248,6 +252,8 @@ class GapFinder:
                 self._add_missed(by_route, code, name, included)
                 if name in LOAD_FIELDS:  # a load may be unknown because an upstream publish has no `share`
                     self._add_missed(by_route, code, "share", publishes_without_share(included, self._analyses.load))
+                if name == "per_instance":  # with a time per message, only the concurrency is missing
+                    self._add_missed(by_route, code, "capacity.concurrency", _timed_consumers(included))
         by_route.pop(_OBJECTIVE, None)  # the SLO has a question of its own
         return by_route
 
@@ -332,6 +338,14 @@ class GapFinder:
         if answer.topic == "overload" and not self._has_load:
             return None  # nothing can be overloaded without a load
         places = list(islice(self._open_places(answer), self._max_places))
+        # Once the manifest answers a one-off question anywhere, it gets the lowest rank for the other places.
+        is_rare = answer.is_asked_once and self._has_written(answer)
+        if places and answer.field == "singleton":
+            from archlint.engine.questions.scheduled_tasks import likely_schedulers
+
+            services, has_sign = likely_schedulers([element for element, _ in places], self._draft)
+            places = [(element, path) for element, path in places if element in services]
+            is_rare = not has_sign
         if not places:
             return None
         places.sort(key=lambda place: self._importance(place[0]), reverse=True)
@@ -345,8 +359,7 @@ class GapFinder:
             specific=tuple(path for element, path in places if element in specific_elements),
             value=self._value_of(answer),
             may_have_threshold=self._may_have_threshold(answer, [path for _, path in places]),
-            # Once the manifest answers a one-off question anywhere, it gets the lowest rank for the other places.
-            raised_by="few" if answer.is_asked_once and self._has_written(answer) else answer.raised_by,
+            raised_by="few" if is_rare else answer.raised_by,
         )
 
     def _has_written(self, answer: OrdinaryAnswer) -> bool:
@@ -483,13 +496,18 @@ class GapFinder:
         unexplained = [(service, topic) for topic in topics for service in _unexplained_users(topic)]
         if not unexplained or not self._codes_of_topics:
             return []
-        from archlint.engine.questions.missing_users import MissingUser, missing_roles
+        from archlint.engine.questions.missing_users import missing_users_of
 
         users = []
+        missing_by_topic: dict[Topic, list[MissingUser]] = {}
         for service, topic in unexplained:
-            roles = missing_roles(topic)
-            if roles and topic not in self._analyses.dead_letters.topics:
-                users.append((service, MissingUser(topic, roles[0])))
+            if topic not in missing_by_topic:
+                missing_by_topic[topic] = missing_users_of(topic, self._draft)
+            missing = missing_by_topic[topic]
+            is_explained = any(user.shown is service for user in missing)
+            unknown = [user for user in missing if user.shown is None]
+            if unknown and not is_explained and topic not in self._analyses.dead_letters.topics:
+                users.append((service, unknown[0]))
         return sorted(users, key=lambda pair: self._analyses.load.at_least(pair[0]), reverse=True)
 
     def _questions_on_users(self) -> tuple[Question, ...]:
@@ -502,7 +520,7 @@ class GapFinder:
         already_asked = [missing for _, missing in self._likely_users[:1]]
         questions = []
         with remembering():
-            all_missing = list(missing_users(self._system, self._analyses))
+            all_missing = list(missing_users(self._system, self._analyses, self._draft))
         for missing in all_missing:
             is_reported_as_unused = not self._system.drafted and not self._analyses.uses.of(missing.component)
             if self._scope.includes(missing.component) and not is_reported_as_unused and missing not in already_asked:
@@ -573,6 +591,12 @@ class GapFinder:
         services = filter(self._scope.includes, self._system.services.values())
         entry = max(filter(_may_be_entry, services), key=lambda service: len(service.outgoing), default=None)
         return "SERVICE" if entry is None else entry.name
+
+
+def _timed_consumers(elements: Iterable[Element]) -> list[Component]:
+    """Return the services of the `consumes` entries whose speed isn't asked for, because their time is declared."""
+    consumes = (element for element in elements if isinstance(element, Consume))
+    return [consume.consumer for consume in consumes if has_known_speed(consume)]
 
 
 def _may_be_entry(service: Service) -> bool:

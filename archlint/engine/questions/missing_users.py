@@ -8,10 +8,12 @@ from typing import TYPE_CHECKING
 from archlint.analysis.memo import once
 from archlint.analysis.operations.derived_data import has_a_source
 from archlint.analysis.ownership import is_for_all_teams
+from archlint.analysis.requests.links import links_from
 from archlint.analysis.technology import keeps_objects, runs
 from archlint.engine.findings.answer_line import AnswerLine
+from archlint.engine.questions.shown_consumers import shown_consumer
 from archlint.engine.questions.wording import question_at
-from archlint.knowledge.questions import FieldQuestion
+from archlint.knowledge.questions import FieldQuestion, field_questions
 from archlint.knowledge.words import word_list
 from archlint.manifest.field_paths import format_route
 from archlint.name_words import words_of_name
@@ -21,13 +23,15 @@ from archlint.system.elements import Component, Datastore, Dependency, Job, Serv
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
     from archlint.engine.findings.results import Question
+    from archlint.engine.live.joining import JoinedManifest
 
 
 @dataclass(frozen=True, slots=True)
 class Role:
     """A way to use a component. A service declares it by adding the `entry` to its `links`.
 
-    If no service has the role, the answer goes in the component's own `field`. `otherwise` introduces that line.
+    If no service has the role, the answer goes in the component's own `field`. `otherwise` introduces that line,
+    and `variant` follows it.
     """
 
     name: str
@@ -37,6 +41,7 @@ class Role:
     field: str
     example: str
     otherwise: str
+    variant: str = ""
 
 
 CONSUMER = Role(
@@ -44,9 +49,10 @@ CONSUMER = Role(
     question="which service consumes from {name}?",
     links="consumes",
     entry="{name}",
-    field="description",
-    example="no consumer here",
+    field="consumers",
+    example="none",
     otherwise="If none, write",
+    variant=" If another system does, use `elsewhere` instead of `none`.",
 )
 PUBLISHER = Role(
     name="publisher",
@@ -71,20 +77,23 @@ ROLES = (CONSUMER, PUBLISHER, WRITER)
 
 @dataclass(frozen=True, slots=True)
 class MissingUser:
-    """A role that nothing is known to have for a component."""
+    """A role that nothing is declared to have for a component. `shown` has it according to the deployment files."""
 
     component: Component
     role: Role
+    shown: Service | None = None
 
     @property
     def answer_for_nobody(self) -> str:
         """Return the sentence that says what to write if no service of this system has the role."""
         system = self.component.system
         route = format_route(self.component.path, system.document.data, system.ordinals)
-        return f"{self.role.otherwise} `{route}.{self.role.field}: {self.role.example}`."
+        return f"{self.role.otherwise} `{route}.{self.role.field}: {self.role.example}`.{self.role.variant}"
 
     def question(self, codes: Sequence[str]) -> Question:
         """Return the question which service has this role, such as publisher, with the line that would declare it."""
+        if self.shown is not None:
+            return _question_on_duplicates(self.shown, self.component, codes)
         role = self.role
         entry = role.entry.format(name=self.component.name)
         line = AnswerLine(f"services.SERVICE.{role.links}", f"[{entry}]", f"Replace SERVICE with the {role.name}.")
@@ -98,24 +107,42 @@ class MissingUser:
         return replace(question, answer_lines=(line,), in_short=otherwise, at_stake=f"{stake} {otherwise}")
 
 
-def missing_users(system: System, analyses: Analyses) -> Iterator[MissingUser]:
+def _question_on_duplicates(consumer: Service, topic: Component, codes: Sequence[str]) -> Question:
+    """Return the question how a consumer that only the files show deduplicates. Its answer also declares it."""
+    words = field_questions()["services.*.consumes.*.dedupe"]
+    words = replace(words, kind=f"dedupe {topic.name}", text=words.text.replace("{target}", f"'{topic.name}'"))
+    question = question_at(consumer.system, (*consumer.path, "consumes"), words, reach=2, codes=codes)
+    entry = f"[{{from: {topic.name}, dedupe: {words.example}}}]"
+    line = AnswerLine(question.path, entry, "Write `dedupe: none` if it doesn't.")
+    return replace(question, example=entry, answer_lines=(line,), risk="duplicates")
+
+
+def missing_users(system: System, analyses: Analyses, draft: JoinedManifest | None) -> Iterator[MissingUser]:
     """Yield each missing consumer, publisher and writer of the components that hold application data."""
     for topic in system.topics.values():
-        roles = missing_roles(topic)
-        if roles and topic not in analyses.dead_letters.topics and not _is_operational(topic):
-            yield from (MissingUser(topic, role) for role in roles)
+        missing = missing_users_of(topic, draft)
+        if missing and topic not in analyses.dead_letters.topics and not _is_operational(topic):
+            yield from (user for user in missing if user.shown is None or _has_side_effects(user.shown))
     for store in system.datastores.values():
         if not _has_writer(store) and not _is_operational(store):
             yield MissingUser(store, WRITER)
 
 
-def missing_roles(topic: Topic) -> list[Role]:
-    roles = []
-    if not _has_publisher(topic):
-        roles.append(PUBLISHER)
+def missing_users_of(topic: Topic, draft: JoinedManifest | None) -> list[MissingUser]:
+    """Return a topic's undeclared publisher and consumer, except a consumer that the files show outside the system."""
+    missing = [] if _has_publisher(topic) else [MissingUser(topic, PUBLISHER)]
     if not _has_consumer(topic):
-        roles.append(CONSUMER)
-    return roles
+        shown = shown_consumer(topic, draft) if draft else None
+        if shown is None:
+            missing.append(MissingUser(topic, CONSUMER))
+        elif shown.service is not None:
+            missing.append(MissingUser(topic, CONSUMER, shown.service))
+    return missing
+
+
+def _has_side_effects(service: Service) -> bool:
+    """Return whether a service may write or publish, so that a redelivered message can do harm."""
+    return bool(service.publishes) or any(call.may_write for call in service.calls)
 
 
 def _has_publisher(topic: Topic) -> bool:
@@ -126,7 +153,10 @@ def _has_publisher(topic: Topic) -> bool:
 
 
 def _has_consumer(topic: Topic) -> bool:
-    if topic.consumers or any(call.reads for call in topic.incoming_calls):
+    if topic.consumers or topic.spec.consumers is not None or any(call.reads for call in topic.incoming_calls):
+        return True
+    has_subscribed_queue = any(isinstance(target, Topic) for link in links_from(topic) for target in link.targets)
+    if has_subscribed_queue:
         return True
     if any(edge.kind == "projection" for edge in topic.incoming):
         return True

@@ -70,8 +70,8 @@ class Questions(LazyRows[Question]):
         asked: set[tuple[str, str]] = set()
         shown: set[tuple[str, str]] = set()
         for number, questions in enumerate(self._rounds_with_repeats()):
-            new = [question for question in _merge_duplicates(questions) if _field_of(question) not in asked]
-            asked.update(map(_field_of, new))
+            new = [question for question in _merge_duplicates(questions) if question.fact not in asked]
+            asked.update(question.fact for question in new)
             new = [question for question in new if not self._is_left_to_scheduler(question)]
             shown.update(map(_field_of, new))
             new = [question for question in new if not _waits_for_zones(question, shown)]
@@ -122,10 +122,11 @@ class Questions(LazyRows[Question]):
 
         One that the terminal shows keeps its wording and position there, so that a cached report shows the same.
         """
-        on_screen = {_field_of(question): question for questions in self.rounds() for question in questions}
+        on_screen = {question.fact: question for questions in self.rounds() for question in questions}
         return tuple(
             replace(
-                on_screen.get(_field_of(question), question),
+                on_screen.get(question.fact, question),
+                other_paths=_with_spellings(on_screen.get(question.fact, question), question),
                 codes=question.codes,
                 is_general=question.is_general,
                 is_of_partial_list=self.has_untried_answers,
@@ -425,11 +426,23 @@ def _each_field_once(missed: Iterable[MissedFieldQuestion], priority_keys: Conta
 
 
 def _merge_duplicates(questions: Iterable[Question]) -> Iterable[Question]:
-    """Return one question for each field, at its first position, with the codes of all checks that need the field."""
-    by_field: dict[tuple[str, str], Question] = {}
+    """Return one question for each fact, at its first position, with the codes of all checks that need the fact."""
+    by_fact: dict[tuple[str, str], Question] = {}
     for question in questions:
-        field = _field_of(question)
-        first = by_field.get(field, question)
+        first = by_fact.get(question.fact, question)
         codes = tuple(sorted({*first.codes, *question.codes}))
-        by_field[field] = replace(first, codes=codes, risk=first.risk or question.risk)
-    return by_field.values()
+        asked = question if _is_better_spelling(question, first) else first
+        other_paths = _with_spellings(asked, first if asked is question else question)
+        by_fact[question.fact] = replace(asked, codes=codes, risk=first.risk or question.risk, other_paths=other_paths)
+    return by_fact.values()
+
+
+def _is_better_spelling(later: Question, first: Question) -> bool:
+    """Return whether a later question on the same fact is about the field that decides more, and is as specific."""
+    return bool(first.same_as and not later.same_as and later.risk) and later.is_general == first.is_general
+
+
+def _with_spellings(asked: Question, same_fact: Question) -> tuple[str, ...]:
+    """Return the other paths of the question that is asked, and those of a question that it replaces."""
+    paths = dict.fromkeys((*asked.other_paths, same_fact.path, *same_fact.other_paths))
+    return tuple(path for path in paths if path != asked.path)

@@ -1,22 +1,30 @@
-"""Decides which parts of a system get no questions: other environments, and titles of API documents."""
+"""Decides which parts of a system get no questions: other environments, Terraform's state, and API titles."""
 
 from __future__ import annotations
 
 from collections.abc import Container
 
 from archlint.analysis.formulas.graph import postorder
+from archlint.analysis.technology import has_terraform_lock_key
 from archlint.engine.questions.wording import stated_at
-from archlint.system.elements import Call, Client, Component, Element, Flow, Service, System
+from archlint.system.elements import Call, Client, Component, Datastore, Element, Flow, Service, System
 
 _FIELDS_OF_API_DOCUMENT = frozenset(("api", "description"))
 
 
 class QuestionScope:
-    """The elements of a system that questions may be about. `not_production` has names of components."""
+    """The elements of a system that questions may be about. `not_production` and `state_stores` name components."""
 
-    def __init__(self, system: System, not_production: Container[str], only: Container[Element] | None = None) -> None:
+    def __init__(
+        self,
+        system: System,
+        not_production: Container[str],
+        only: Container[Element] | None = None,
+        state_stores: Container[str] = (),
+    ) -> None:
         self._only = only
-        self._left_out = _left_out(system, not_production)
+        of_terraform = {store for store in system.datastores.values() if _is_only_for_terraform(store, state_stores)}
+        self._left_out = _left_out(system, not_production) | of_terraform
 
     def includes(self, element: Element) -> bool:
         if self._only is not None and element not in self._only:
@@ -27,6 +35,12 @@ class QuestionScope:
             return False
         component = element.entry if isinstance(element, Flow) else element.component
         return component is None or component.host not in self._left_out
+
+
+def _is_only_for_terraform(store: Datastore, state_stores: Container[str]) -> bool:
+    """Return whether a datastore holds Terraform's state or locks, and no application's data."""
+    # An application may keep its own files in the state's bucket.
+    return has_terraform_lock_key(store) or (store.name in state_stores and not store.incoming)
 
 
 def _left_out(system: System, not_production: Container[str]) -> set[Component]:

@@ -11,6 +11,7 @@ from archlint.engine.findings.priority import priority
 from archlint.engine.findings.results import Question
 from archlint.engine.questions.example_values import example_at
 from archlint.engine.questions.examples import answer_line
+from archlint.engine.questions.same_facts import first_spelling
 from archlint.knowledge.questions import DEFAULT_WORK, FieldQuestion
 from archlint.manifest.field_paths import format_route, item_name
 from archlint.manifest.models import SECTIONS
@@ -61,6 +62,7 @@ def question_at(
     name = _name_in_words(system, path)
     target = target_in_words(system, path)
     work = work_at(system, path)
+    spelling = first_spelling(system, path)
     return Question(
         file=document.name,
         line=document.spans.nearest(path)[1].line,
@@ -76,6 +78,7 @@ def question_at(
         found_in=_where_to_find_answer(words, system, path),
         matters_at=words.at_stake(work),
         answer_lines=(answer_line(system, path, words),),
+        same_as="" if spelling == path else format_route(spelling, document.data, system.ordinals),
     )
 
 

@@ -12,6 +12,7 @@ from collections.abc import Iterable, Iterator
 from functools import cache
 
 from archlint.analysis.machines import has_nodes
+from archlint.analysis.technology import has_terraform_lock_key
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import MissingFields
 from archlint.engine.findings.scope import Unevaluated
@@ -27,6 +28,7 @@ from archlint.system.elements import (
     Caller,
     Component,
     Consume,
+    Datastore,
     Element,
     Flow,
     Item,
@@ -181,6 +183,8 @@ def _group_by_owner(fields: Iterable[Field]) -> list[MissingFields]:
     managed = set()
     for element, names in by_element.items():
         owner = element.owner if isinstance(element, Item) else element
+        if isinstance(owner, Datastore) and has_terraform_lock_key(owner):
+            continue  # no question asks for its fields
         key = owner.system.name, *_kind_and_name(owner)
         by_owner[key].update(_routes_from_owner(owner, element, names))
         if isinstance(owner, Component) and not has_nodes(owner):

@@ -11,6 +11,7 @@ from archlint.importers.drafting.draft import Section
 from archlint.knowledge.known_names import NAMES
 from archlint.knowledge.known_signs import IMAGES, KINDS, PORTS, RESOURCES, SCHEMES
 from archlint.knowledge.words import word_list, words_by_kind
+from archlint.name_words import words_of_name
 from archlint.records import dataclass
 
 __all__ = ["PORTS", "RESOURCES", "SCHEMES", "KnownTechnology", "of_image", "of_slug", "of_words", "slug_of"]
@@ -218,6 +219,14 @@ def is_for_operators(name: str, image: str = "") -> bool:
     return collects_telemetry(name, image) or bool(
         _TELEMETRY.search(_stem(name)) or _TELEMETRY.search(_split_image(image)[0].lower())
     )
+
+
+def is_known_tool(name: str, image: str) -> bool:
+    """Return whether a name or an image is that of a well-known tool."""
+    image_name = image.rpartition("/")[2].partition(":")[0]
+    texts = ["-".join(words_of_name(text, digits="attach")) for text in (name, image_name)]
+    is_listed = any(f"-{tool}-" in f"-{text}-" for tool in word_list("tool of a platform") for text in texts)
+    return is_listed or is_for_operators(name, image)
 
 
 def _split_image(image: str) -> tuple[str, str | None]:

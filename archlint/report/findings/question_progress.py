@@ -6,13 +6,17 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.questions.ranking import is_partial
-from archlint.knowledge.questions import checks_of_risks
+from archlint.knowledge.questions import checks_of_risks, checks_of_risks_alone
 
 if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report
+    from archlint.engine.findings.results import Question, Report
 
 CLOSING_LINE = "No more questions. archlint checks only what is declared; `--show-unknown` lists the gaps."
 ONLY_FINDINGS_LEFT = "No more questions for now. Fixing the findings above may raise new ones."
+LESS_LIKELY_LEFT = (
+    "Only less likely risks are left to ask about. An answer may still reveal a duplicate write, a single point of "
+    "failure or an overloaded partition; `--show-unknown` asks those questions first."
+)
 AFTER_FINDINGS = "Questions may follow once these findings are fixed or suppressed."
 
 
@@ -38,7 +42,15 @@ def line_without_questions(report: Report, *, waits_for_fix: bool) -> str:
         )
     if not checks_of_risks() <= {rule.definition.code for rule in report.rules}:
         return "The selected checks raise no more questions, but disabled checks might."
+    if deciding_questions(report):
+        return LESS_LIKELY_LEFT
     return ONLY_FINDINGS_LEFT if report.summary.error or report.summary.warning else CLOSING_LINE
+
+
+def deciding_questions(report: Report) -> list[Question]:
+    """Return the questions whose answer may decide a duplicate write, a single point of failure or a hot partition."""
+    unchecked = checks_of_risks_alone() & {group.code for group in report.not_evaluated}
+    return [question for question in report.questions if question.risk or not unchecked.isdisjoint(question.codes)]
 
 
 def _has_read_everything(report: Report) -> bool:

@@ -12,7 +12,7 @@ from archlint.phrases import counted
 from archlint.records import replace
 from archlint.report.findings.block import INDENT, paragraph
 from archlint.report.findings.question_choice import ShownQuestions, grouped
-from archlint.report.findings.question_progress import line_after_questions, line_without_questions
+from archlint.report.findings.question_progress import deciding_questions, line_after_questions, line_without_questions
 from archlint.report.style import paint, visible, wrapped
 
 if TYPE_CHECKING:
@@ -66,7 +66,8 @@ def _all_questions(report: Report, asked: ShownQuestions, options: RenderOptions
     first = [question for group in asked.groups for question in group]
     shown = {(question.system, question.path) for question in first}
     others = [question for question in report.questions if (question.system, question.path) not in shown]
-    others.sort(key=lambda question: not question.risk)
+    deciding = {question.fact for question in deciding_questions(report)}
+    others.sort(key=lambda question: (not question.risk, question.fact not in deciding))
     names_files = len(_manifests(report, first + others)) > 1
     lines = []
     for heading, groups in ((_HEADING, asked.groups), ("Other questions", grouped(others))):

@@ -14,6 +14,7 @@ from archlint.manifest.text.reader import read
 from archlint.manifest.text.tree import TreeCopy
 from archlint.manifest.text.writing import flow
 from archlint.plugin import WARNING
+from archlint.report.findings.question_progress import CLOSING_LINE, ONLY_FINDINGS_LEFT, line_without_questions
 from archlint.testing import lint
 from tests.support.checks.additions import SPECS, elements_of
 from tests.support.fixture_cases import all_cases
@@ -106,6 +107,19 @@ def test_a_question_names_each_fact_that_decides(case):
     routes = {format_route(fact, data): fact for fact in deciding_facts(data, case)}
     unasked = {route for route, fact in routes.items() if not is_asked(route, without(data, fact), case)}
     assert unasked == UNASKED.get(str(case), set())
+
+
+@pytest.mark.tier("ci", one_in=4)
+@pytest.mark.parametrize("case", EXAMPLES, ids=str)
+def test_the_questions_do_not_end_while_a_deciding_fact_is_missing(case):
+    data = read(case.manifest.read_bytes(), "shop.yaml").data
+    for fact in deciding_facts(data, case):
+        route = format_route(fact, data)
+        report = lint(without(data, fact), select=None, today=case.today)
+        is_unchecked = any(group.code == case.code for group in report.not_evaluated)
+        if is_unchecked and route not in UNASKED.get(str(case), ()):
+            # The line that would be printed if the screen's own questions were all answered.
+            assert line_without_questions(report, waits_for_fix=False) not in (CLOSING_LINE, ONLY_FINDINGS_LEFT), route
 
 
 def test_each_row_is_of_an_example():

@@ -77,7 +77,7 @@ def test_a_change_stream_needs_no_publisher():
 def test_a_service_that_only_has_the_address_can_be_ruled_out():
     web = WEB.replace("{}", "{\n environment { variables = { STREAM = aws_kinesis_stream.clicks.name } }\n}")
     assert asked(live(web + STREAM)) == ["consumer"]  # 'web' is asked whether it is the publisher
-    report = live(web + STREAM, "brokers: {clicks: {topics: {clicks: {load: 0/s, description: no consumer here}}}}")
+    report = live(web + STREAM, "brokers: {clicks: {topics: {clicks: {load: 0/s, consumers: none}}}}")
     assert not [question for question in report.questions if question.path.endswith(("publishes", "consumes"))]
 
 
@@ -87,3 +87,21 @@ def test_a_service_that_only_has_the_address_can_be_ruled_out():
 def test_a_hand_written_manifest_is_asked_too(description, kinds):
     broker = f"brokers: {{bus: {{technology: sqs, topics: {{a: {{description: '{description}'}}}}}}}}"
     assert asked(lint(f"{HEAD}services: {{web: {{replicas: 3, publishes: [bus/a]}}}}\n{broker}")) == kinds
+
+
+@pytest.mark.parametrize("value", ["none", "elsewhere"])
+def test_the_consumers_field_ends_the_question(value):
+    broker = f"brokers: {{bus: {{technology: sqs, topics: {{a: {{consumers: {value}}}}}}}}}"
+    assert asked(lint(f"{HEAD}services: {{web: {{replicas: 3, publishes: [bus/a]}}}}\n{broker}")) == []
+
+
+@pytest.mark.parametrize(("value", "added"), [("none", {"MAN031"}), ("elsewhere", set())])
+def test_the_consumers_field_hides_nothing_about_a_declared_consumer(value, added):
+    text = HEAD + (
+        "services: {web: {publishes: [bus/a]}, pay: {consumes: [bus/a], calls: [{to: bank, access: write}]}}\n"
+        "externals: {bank: {technology: stripe}}\nbrokers: {bus: {technology: sqs, topics: {a: {FIELD}}}}"
+    )
+    before = {finding.code for finding in lint(text.replace("FIELD", ""), select=None).findings}
+    after = {finding.code for finding in lint(text.replace("FIELD", f"consumers: {value}"), select=None).findings}
+    assert "PRM072" in before
+    assert after == before | added

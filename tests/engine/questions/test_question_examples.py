@@ -143,7 +143,7 @@ def test_a_field_inside_a_short_form_is_asked_by_its_own_path(text, route):
         (web(), "web.capacity.per_replica", "Below 500/s", "1.5k/s"),  # 6,000 / 12; a warning at 70% of it
         (web(), "db.capacity.writes", "Below 6,000/s", "20k/s"),
         (web(more="replicas: 12, latency: {mean: 100ms}"), "web.capacity.concurrency", "Below 50,", "100"),
-        (stream("partitions: 4"), "per_instance", "Below 750/s", "1.5k/s"),  # 3,000 / 4
+        (stream("partitions: 4", worker=", timeout: 500ms"), "per_instance", "Below 750/s", "1.5k/s"),  # 3,000 / 4
         (
             web(rest=DB + "jobs: {sync: {every: 10m, calls: [{to: db, access: write}]}}"),
             "duration_max",

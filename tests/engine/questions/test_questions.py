@@ -204,8 +204,14 @@ def test_a_question_says_what_its_ordinary_answer_breaks(text, field, answer, at
             "51%",
         ),
         (system(more=JOB), "sync.duration_max", "Above 1m,", "59s", "61s"),
-        (queue(", batch: 500", broker="kafka"), "consumes[bus/a].processing.mean", "Above 600ms", "590ms", "610ms"),
-        (queue(topic="partitions: 4", broker="kafka"), "consumes[bus/a].per_instance", "Below 750/s", "760/s", "740/s"),
+        (queue(", batch: 500", broker="kafka", sent="rate: 1/s"), "processing.mean", "Above 600ms", "590ms", "610ms"),
+        (
+            queue(topic="partitions: 4", broker="kafka", worker=", timeout: 500ms"),
+            "consumes[bus/a].per_instance",
+            "Below 750/s",
+            "760/s",
+            "740/s",
+        ),
     ],
     ids=["shard", "table", "index", "job", "lease", "consumer"],
 )
@@ -283,8 +289,11 @@ ANSWERED = [
 @pytest.mark.tier("ci")
 @pytest.mark.parametrize(("field", "without", "stated"), ANSWERED, ids=[case[0] for case in ANSWERED])
 def test_nothing_is_asked_that_stated_figures_answer_or_rule_out(field, without, stated):
-    assert any(question.path.endswith(field) for question in questions(without))
-    assert not any(question.path.endswith(field) for question in questions(stated))
+    def asks(text):
+        return any(path.endswith(field) for one in questions(text) for path in (one.path, *one.other_paths))
+
+    assert asks(without)
+    assert not asks(stated)
 
 
 @pytest.mark.tier("ci")

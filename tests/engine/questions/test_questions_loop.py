@@ -13,7 +13,7 @@ from archlint.manifest.text.reader import read
 from archlint.manifest.text.writing import flow
 from archlint.plugin import INFO
 from archlint.report import RenderOptions, render
-from archlint.report.findings.question_progress import CLOSING_LINE, ONLY_FINDINGS_LEFT
+from archlint.report.findings.question_progress import CLOSING_LINE, ONLY_FINDINGS_LEFT, deciding_questions
 from archlint.testing import lint
 from tests.support.questions import quoted_values
 
@@ -63,7 +63,7 @@ def other_values(question):
 
 
 def rounds_until_closed(manifest, choice):
-    """Yield the answers of each round. All fixes with edits are applied before each."""
+    """Yield the answers of each screen. All fixes with edits are applied before each."""
     text = with_values(manifest, ())
     seen = []
     while text not in seen and len(seen) < MOST_STATES:
@@ -77,7 +77,10 @@ def rounds_until_closed(manifest, choice):
         if CLOSING_LINE in screen or ONLY_FINDINGS_LEFT in screen:  # some fixes have no edits
             return
         answers = answers_to(screen, choice)
-        yield answers
+        if answers:
+            yield answers
+        else:  # the screen refers to the less likely questions
+            answers = [(question.path, question.example) for question in deciding_questions(report)[:1]]
         text = with_values(text, answers)
     pytest.fail(f"the advice goes in a circle at:\n{render(report, 'text', RenderOptions())}")
 

@@ -42,11 +42,11 @@ externals: {{cards: {{technology: stripe}}, maps: {{}}}}
 """
 
 
-@pytest.mark.parametrize(("field", "no"), [("singleton", "false"), ("domains", "{host: [m1, m2]}")])
-def test_each_candidate_has_a_line_and_one_answer_closes_it(field, no):
-    assert {question.path.split(".")[1] for question in on_screen(services(), field)} == {"web", "cart", "tax"}
-    assert not on_screen(services(f"{field}: {no}"), field)
-    assert listed(services(f"{field}: {no}"), f"tax.{field}")
+def test_each_candidate_has_a_line_and_one_answer_closes_it():
+    assert {question.path.split(".")[1] for question in on_screen(services(), "domains")} == {"web", "cart", "tax"}
+    answered = services("domains: {host: [m1, m2]}")
+    assert not on_screen(answered, "domains")
+    assert listed(answered, "tax.domains")
 
 
 @pytest.mark.parametrize("field", ["zones", "capacity.per_replica"])
@@ -145,5 +145,6 @@ def test_a_provider_is_not_asked_about_partitions():
 
 
 def test_routine_questions_follow_those_that_decide_a_risk():
-    fields = [question.path.split(".")[-1] for question in first_questions(report(store(SEARCH)))]
+    text = store(SEARCH).replace("replicas: 3", "replicas: 3, description: sends the nightly digest")
+    fields = [question.path.split(".")[-1] for question in first_questions(report(text))]
     assert fields.index("factor") < fields.index("backup") < fields.index("zones") < fields.index("singleton")

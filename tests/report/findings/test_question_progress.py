@@ -6,7 +6,12 @@ from archlint.cli.overwrite_guard.old_reports import is_report
 from archlint.notes import Note
 from archlint.records import replace
 from archlint.report import RenderOptions, render
-from archlint.report.findings.question_progress import CLOSING_LINE, ONLY_FINDINGS_LEFT
+from archlint.report.findings.question_progress import (
+    CLOSING_LINE,
+    LESS_LIKELY_LEFT,
+    ONLY_FINDINGS_LEFT,
+    deciding_questions,
+)
 from archlint.testing import lint
 
 ANSWERED = """\
@@ -49,3 +54,29 @@ def test_it_needs_every_answer_to_be_tried(is_cached, monkeypatch):
     monkeypatch.setattr("archlint.engine.questions.ranking.FOR_QUESTIONS", 0)
     report = lint(OPEN, select=None)
     assert CLOSING_LINE not in screen(replace(report, questions=tuple(report.questions)) if is_cached else report)
+
+
+UNCHECKED = {
+    "three facts at once": ("calls: [ids]}, ids: {replicas: 3, zones: [a, b, c], singleton: false", "", "PRM070"),
+    "failover to another zone": (
+        "calls: [{to: db, access: read, timeout: 1s}]",
+        "datastores: {db: {technology: postgresql, nodes: 2, failover: {automatic: true, time: 10s}}}",
+        "LAW121",
+    ),
+    "concurrency of a consumer": (
+        "publishes: [{to: bus/a, rate: 50/s}]}, work: {replicas: 2, consumes: [{from: bus/a, processing: {mean: 1s}}]",
+        "brokers: {bus: {technology: sqs, topics: {a: {}}}}",
+        "LAW133",
+    ),
+}
+
+
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize("name", UNCHECKED)
+def test_it_needs_each_core_check_that_an_answer_would_let_run(name):
+    fields, more, code = UNCHECKED[name]
+    report = lint(ANSWERED.replace("singleton: false", f"singleton: false, {fields}") + more, select=None)
+    assert code in {group.code for group in report.not_evaluated}
+    assert any(code in question.codes for question in deciding_questions(report))
+    off_screen = tuple(replace(question, turn=()) for question in report.questions)
+    assert LESS_LIKELY_LEFT in " ".join(screen(replace(report, questions=off_screen)).split())

@@ -42,7 +42,7 @@ def _may_bring_back(question: Question, finding: ReportedFinding) -> bool:
 
 
 def _ask(head: HeadFindings) -> dict[tuple[str, str], tuple[str, Question]]:
-    """Return the questions that the change raises, each with its edited file, keyed by system and path."""
+    """Return the questions that the change raises, each with its edited file, keyed by the fact it asks for."""
     change = head.new_findings.change
     asked: dict[tuple[str, str], tuple[str, Question]] = {}
     for written in change.edits.pairs:
@@ -64,7 +64,7 @@ def _ask(head: HeadFindings) -> dict[tuple[str, str], tuple[str, Question]]:
             *answers.questions(head.report),
         ):
             edited_file, _ = change.edit_list.line_of(edit)
-            asked.setdefault((question.system, question.path), (edited_file, question))
+            asked.setdefault(question.fact, (edited_file, question))
     return asked
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import route_steps
@@ -15,7 +15,9 @@ from archlint.engine.linting import answer_trials
 from archlint.engine.questions.gaps import CandidateAnswer, GapFinder
 from archlint.knowledge.questions import ordinary_answers
 from archlint.manifest.field_paths import format_route
+from archlint.manifest.origins import origins_of
 from archlint.records import replace
+from archlint.system.elements import Call, Element, Item
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Question, Report
@@ -53,21 +55,28 @@ class TypicalAnswers:
 
     def _candidates(self) -> Iterator[tuple[CandidateAnswer, bool]]:
         """Yield the answers to try, and whether they are about something new. Those come first."""
-        draft = self._pair.head_draft
         finder = GapFinder(
             self._system,
             self._unevaluated(),
             self._change.head.analyses,
             self._change.context.settings_of(self._system.document.name).checks,
             unused=(),
-            not_production=draft.not_production if draft else (),
+            draft=self._pair.head_draft,
             only=self._touched,
         )
         candidates = finder.typical_risks()
+        old_guesses = self._old_guessed_links()
         for is_new in (True, False):
             for candidate in candidates:
-                if paths := tuple(path for path in candidate.paths if self._is_new(path) == is_new):
+                askable = (path for path in candidate.paths if _link_around(path) not in old_guesses)
+                if paths := tuple(path for path in askable if self._is_new(path) == is_new):
                     yield replace(candidate, paths=paths), is_new
+
+    def _old_guessed_links(self) -> set[Path]:
+        """Return the paths of the guessed calls and dependencies that the change neither adds nor configures."""
+        edited = {_link_around(edit.head.path) for edit in self._edits if edit.head}
+        guessed = _guessed_links(self._touched, self._system.document)
+        return {path for path in guessed if path not in edited and not self._is_new(path)}
 
     def _unevaluated(self) -> Unevaluated:
         """Return the touched elements that lack fields, by check code and missing fields.
@@ -96,3 +105,20 @@ class TypicalAnswers:
         """Return the edit that touches the innermost element around this path."""
         owners = (path[:length] for length in range(len(path), 0, -1))
         return next(self._edits_by_path[owner] for owner in owners if owner in self._edits_by_path)
+
+
+def _guessed_links(elements: Iterable[Element], document: Document) -> Iterator[Path]:
+    """Yield the paths of the links that the files only suggest, for example by the target's address."""
+    estimated = {path[:-1] for path, origin in origins_of(document).items() if origin.is_guess}
+    for link in elements:
+        if not isinstance(link, Item) or not link.is_imported:
+            continue
+        is_only_an_address = isinstance(link, Call) and link.spec.access is None
+        if is_only_an_address or link.path in estimated or "depends_on" in link.path[2:]:
+            yield link.path
+
+
+def _link_around(path: Path) -> Path:
+    """Return the path of the outermost list item, such as a call, that the path leads into, or ()."""
+    index = next((position for position, step in enumerate(path) if isinstance(step, int)), None)
+    return () if index is None else path[: index + 1]

@@ -46,6 +46,13 @@ from archlint.production.model import tracers_of
 from archlint.production.provenance import Feed, Provenance
 from archlint.records import dataclass, field
 
+_STATE_STORE_TYPES = {
+    ("s3", "bucket"): "aws_s3_bucket",
+    ("s3", "dynamodb_table"): "aws_dynamodb_table",
+    ("gcs", "bucket"): "google_storage_bucket",
+    ("azurerm", "storage_account_name"): "azurerm_storage_account",
+}
+"""By backend and attribute, the type of the resource that it names."""
 _EXTRA_STACK_FRAMES = 6_000
 """Enough for `MAX_DEPTH` expressions."""
 
@@ -85,8 +92,18 @@ def evaluate(repository: Repository, planned: Mapping[str, Collection[str]]) -> 
         repository.production.hidden += (
             Address(TERRAFORM, folder) for folder in sorted(other_folders) if _may_deploy(folder, roots)
         )
+        repository.production.state_stores.update(_state_stores(sorted({*folders, *other_folders}), roots))
         survey_key = digest(roots.survey)
         return [resource for folder in folders for resource in _resources_of_root(folder, roots, survey_key)]
+
+
+def _state_stores(folders: Iterable[str], roots: TerraformRoots) -> Iterator[tuple[str, str]]:
+    """Yield the resource type and name of each bucket or table that a backend in these folders names."""
+    for folder in folders:
+        for backend in roots.modules.module(folder).backends:
+            for (kind, attribute), resource_type in _STATE_STORE_TYPES.items():
+                if kind in backend.labels and (name := backend.text(attribute)):
+                    yield resource_type, name
 
 
 def _may_deploy(folder: str, roots: TerraformRoots) -> bool:

@@ -119,6 +119,8 @@ def _state_programs(programs: Sequence[Program], draft: Draft, repository: Repos
         if component.section == "services" and component.name not in draft.tools:
             state_runtime_of(component, application, repository)
             _state_sidecars(component, program, folders, files)
+            if application.has_scheduler_code:
+                draft.production.with_scheduler_code.add(program.component)
         if component.section == "services" or application.starts_its_code:
             _state_ineffective_settings(component, application)
             FieldWriter(application, component, draft, targets, retries).run()

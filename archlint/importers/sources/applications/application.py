@@ -106,6 +106,15 @@ class Application:
             fnmatchcase(name, pattern) for pattern in languages()[self.code.language].programs
         )
 
+    @property
+    def has_scheduler_code(self) -> bool:
+        """Return whether the application depends on a library for scheduled tasks, or annotates such a task."""
+        if self.code is None:
+            return False
+        if self.code.package(word_list("library for scheduled tasks")):
+            return True
+        return self.code.language == "java" and bool(self.code.having(word_list("annotation for scheduled tasks")))
+
     def has_package(self, name: str, versions: VersionRange) -> bool:
         """Return whether the code depends on the package in one of these versions."""
         package = self.code.package([name]) if self.code else None

@@ -243,3 +243,48 @@ def test_without_a_load_an_index_is_not_asked(gate):
     write({"main.tf": WITH_INDEX})
     assert gate(*FILES) == []
     assert not_judged(gate.report) == []
+
+
+COMPOSE = """\
+services:
+  api: {image: "shop/api:1", ports: ["80:80"], environment: {DATABASE_URL: "postgres://db/shop"}}
+  db: {image: "postgres:17", volumes: ["data:/var/lib/postgresql/data"]}
+  search: {image: "opensearchproject/opensearch:2", volumes: ["index:/usr/share/opensearch/data"]}
+  migrate:
+    image: shop/api:1
+    command: python manage.py migrate
+    environment:
+      DATABASE_URL: postgres://db/shop
+"""
+RESTARTING = COMPOSE.replace("    command:", "    restart: on-failure\n    command:")
+SEARCH_URL = "      SEARCH_URL: http://search:9200\n"
+
+
+@pytest.mark.parametrize(
+    ("base", "head", "calls"),
+    [
+        (COMPOSE, RESTARTING, set()),
+        (RESTARTING, RESTARTING + SEARCH_URL, {"jobs.migrate.calls[search]"}),
+        (COMPOSE, RESTARTING + SEARCH_URL, {"jobs.migrate.calls[search]"}),
+        (COMPOSE.partition("  migrate:")[0], RESTARTING, {"jobs.migrate.calls[db]"}),
+    ],
+    ids=["restart", "new call", "both", "new job"],
+)
+def test_only_a_new_guessed_call_is_asked_about(archlint, base, head, calls):
+    commit({"compose.yaml": base})
+    write({"compose.yaml": head})
+    paths = asked(archlint(*GATE, *FILES, "--objective", "99.9%").out)
+    assert {path.rpartition(".")[0] for path in paths if ".calls[" in path} == calls
+
+
+def test_a_call_that_the_manifest_declares_is_no_guess(archlint):
+    manifest = "archlint: 1\nfrom: auto\nsystem: {name: shop}\njobs: {migrate: {calls: [db]}}\n"
+    commit({"compose.yaml": COMPOSE, "archlint.yaml": manifest})
+    write({"compose.yaml": RESTARTING})
+    assert "jobs.migrate.calls[db].access" in asked(archlint(*GATE).out)
+
+
+@pytest.mark.parametrize("value", ["none", "elsewhere"])
+def test_the_consumers_field_does_not_hide_a_lost_consumer(gate, setup, value):
+    write(files(setup, {"services.worker.consumes": [], "brokers.log.topics.clicks.consumers": value}))
+    assert "CHG009" in codes(gate(HOOK))
