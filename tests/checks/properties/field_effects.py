@@ -15,7 +15,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.loss import Loss
 from archlint.analysis.operations.outage_timeline import timeline
 from archlint.engine.configuration.settings import uniform_settings
-from archlint.engine.questions.missing_users import missing_roles
+from archlint.engine.questions.missing_users import missing_users_of
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
 from archlint.engine.running.subjects import is_subject
@@ -76,7 +76,7 @@ def _impact(analyses: Analyses) -> list:
 
 def _missing_roles(analyses: Analyses) -> list:
     """Return the roles that the report asks about for each topic, such as its consumer."""
-    return [missing_roles(topic) for topic in analyses.systems["shop"].topics.values()]
+    return [[user.role for user in missing_users_of(topic, None)] for topic in analyses.systems["shop"].topics.values()]
 
 
 ANSWERS = {
