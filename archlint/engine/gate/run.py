@@ -10,7 +10,7 @@ from archlint.engine.findings.results import FileVerdict
 from archlint.engine.gate.context import GateContext, input_for_base
 from archlint.engine.gate.environment import compare_environment
 from archlint.engine.gate.file_coverage.coverage import FileCoverage
-from archlint.engine.gate.file_coverage.notes import changed_policy, gate_notes
+from archlint.engine.gate.file_coverage.notes import changed_policy, gate_notes, notes_on
 from archlint.engine.gate.file_coverage.unchecked_files import verdicts_on_unread_files, verdicts_without_base
 from archlint.engine.gate.result import ComparedEnvironments, EnvironmentResult, GateResult, build_report
 from archlint.engine.gate.snapshots.base_errors import with_base_errors_corrected
@@ -63,7 +63,7 @@ def check_change(context: GateContext[Revision], engine: GateEngine) -> Report:
     coverage = FileCoverage(result.files)
     coverage = coverage.add_if_absent(verdicts_on_unread_files(default, context, coverage.files))
     coverage = coverage.override((*environments.unchecked, *set_aside)).override(environments.primary.unanswered)
-    result = result._replace(files=coverage.verdicts)
+    result = result._replace(files=coverage.verdicts, report=result.report.with_notes(notes_on(coverage.verdicts)))
     # 5. Say how the change alters the way in which it and later changes are checked.
     result = _with_configuration_changes(result, default, context)
     # 6. Name the other teams' systems that were read, and those that the change needs but that couldn't be.

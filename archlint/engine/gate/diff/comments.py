@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 _FOLDERS_OF_TEXTS = frozenset({"templates", "files"})
 """A chart prints the files in these as they stand, with their comments."""
-_TEMPLATE_CODE = re.compile(r"\{\{|\{%|<%|#@")
+TEMPLATE_CODE = re.compile(r"\{\{|\{%|<%|#@")
 """Go, Jinja, ERB and ytt run such code also in a comment."""
 
 
@@ -58,7 +58,7 @@ def _texts_of(path: str, revision: Revision) -> list[str]:
 
 def _code_lines(text: str) -> list[str]:
     """Return the lines without comments and without blank lines. A line with the code of a template stays whole."""
-    lines = (line if _TEMPLATE_CODE.search(line) else without_comment(line).rstrip() for line in text.splitlines())
+    lines = (line if TEMPLATE_CODE.search(line) else without_comment(line).rstrip() for line in text.splitlines())
     return list(filter(None, lines))
 
 

@@ -34,7 +34,9 @@ class UnaffectedEnvironments:
     def __init__(self, primary: EnvironmentResult, revision: Revision, verdicts: Mapping[str, FileVerdict]) -> None:
         self._primary = primary
         self._revision = revision
-        self._read_by_primary = {path for path, verdict in verdicts.items() if verdict.status == "compared"}
+        self._read_by_primary = {
+            path for path, verdict in verdicts.items() if verdict.status == "compared" and not verdict.note
+        }
         self._surveys = cache(self._surveys_of)
 
     def includes(self, pair: ProductionPair) -> bool:

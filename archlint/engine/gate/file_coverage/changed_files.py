@@ -9,11 +9,13 @@ import os
 import re
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
+from typing import TYPE_CHECKING
 
 from archlint.engine.findings.results import FileVerdict
 from archlint.engine.gate.context import GateContext
 from archlint.engine.gate.diff.comments import changes_only_comments
 from archlint.engine.gate.file_coverage.auxiliary_parts import inputs_of_named_sources, lost_parts, reduced_parts
+from archlint.engine.gate.file_coverage.evaluated_inputs import EvaluatedInputs, InputsPair
 from archlint.engine.gate.file_coverage.other_environments import OtherEnvironments
 from archlint.engine.gate.file_coverage.partly_checked import partly_checked_files
 from archlint.engine.gate.file_coverage.unread_files import changes_only_image_tags
@@ -28,7 +30,7 @@ from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
 from archlint.engine.live.choice import configured_choice
 from archlint.engine.request import Request
 from archlint.files.discovery import is_discovered, shown_path
-from archlint.files.inventory import Contents, UnreadInput, is_excluded_part, merge_searches, part_id
+from archlint.files.inventory import Contents, Entry, UnreadInput, is_excluded_part, merge_searches, part_id
 from archlint.files.revision import Revision
 from archlint.importers.selection.environments import production_of
 from archlint.importers.selection.forms import unread_forms
@@ -36,9 +38,10 @@ from archlint.importers.selection.gaps import REVIEW_ADVICE
 from archlint.importers.selection.record import StatedRole
 from archlint.importers.selection.rules import GUESSES
 from archlint.knowledge.auxiliary_parts import is_auxiliary
-from archlint.production.identity import TERRAFORM, Address
-from archlint.production.inputs import Inputs
 from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.gate.file_coverage.harmless_edits import HarmlessEdits
 
 _ENCRYPTED = re.compile(r"\$ANSIBLE_VAULT;|\bENC\[")
 
@@ -65,6 +68,8 @@ class ChangedFileVerdicts:
         self._unused = UnusedFiles(revision, self._base_inventory, self._head_inventory, roles, is_chosen=is_chosen)
         self._environments = OtherEnvironments(revision, self._base_inventory, self._head_inventory)
         self._lost_parts = lost_parts(comparisons)
+        self._inputs = EvaluatedInputs(comparisons)
+        self._context = context
         self._file = context.file
 
     def verdicts(self) -> dict[str, FileVerdict]:
@@ -78,26 +83,75 @@ class ChangedFileVerdicts:
     def _verdict(self, path: str) -> FileVerdict | None:
         """Return the verdict on one changed file, or None if it is no deployment file."""
         if touched := self._touched_unread_parts(path):
-            return _unchecked_verdict(path, touched)
+            return self._verdict_on_parts(path, touched)
         if path in self._read_paths:
             compared = FileVerdict(shown_path(path), "compared")
             return self._environments.verdict(compared, self._file(path)) or compared
         if programs := self._edited_unsupported_programs(path):
             counted = list(filter(self._needs_review, programs))
-            return self._unused.by_name(path) or (_unchecked_verdict(path, counted) if counted else None)
+            return self._unused.by_name(path) or (self._verdict_on_parts(path, counted) if counted else None)
         if any(unread.path == path and not self._needs_review(unread) for unread in self._unread_inputs):
             return None
-        return self._verdict_on_skipped_file(path)
+        verdict = self._verdict_on_skipped_file(path)
+        if verdict and verdict.status == "not-judged":
+            return self._harmless.verdict(path) or verdict
+        return verdict
+
+    def _verdict_on_parts(self, path: str, touched: Sequence[UnreadInput]) -> FileVerdict:
+        """Return "not checked" for a file with edits of these unread parts, unless all such edits are harmless."""
+        ids = {part.part_id for part in touched}
+        base_parts = [part for part in self._base_inventory.unread_inputs if part.part_id in ids]
+        head_parts = [part for part in self._head_inventory.unread_inputs if part.part_id in ids]
+        is_in_both = {part.part_id for part in base_parts} == {part.part_id for part in head_parts}
+        if not is_in_both or any(part.is_rejected or part.is_other_version for part in touched):
+            return _unchecked_verdict(path, touched)
+        if path not in self._read_paths:
+            return self._harmless.verdict(path) or _unchecked_verdict(path, touched)
+        places = with_folders(path)
+        harmless = self._harmless.verdict(
+            path,
+            [part for part in self._base_inventory.unread_inputs if part.path in places and self._counts(part, ids)],
+            [part for part in self._head_inventory.unread_inputs if part.path in places and self._counts(part, ids)],
+        )
+        if harmless is None:
+            return _unchecked_verdict(path, touched)
+        return self._environments.verdict(harmless, self._file(path)) or harmless
+
+    def _counts(self, part: UnreadInput, touched_ids: Container[str]) -> bool:
+        return part.part_id in touched_ids or (not part.form and self._needs_review(part))
+
+    @cached_property
+    def _harmless(self) -> HarmlessEdits:
+        from archlint.engine.gate.file_coverage.harmless_edits import HarmlessEdits
+
+        drafts = (draft for snapshot in self._snapshots for draft in snapshot.drafts.values())
+        return HarmlessEdits(self._context, self._inputs, {name for draft in drafts for name in draft.addresses})
 
     def _verdict_on_skipped_file(self, path: str) -> FileVerdict | None:
         """Return the verdict on a file that isn't read. One that was skipped on a guess may be "not checked"."""
         verdict = self._verdict_on_unused_file(path)
         entry = self._unused.set_aside_entry(path)
-        if verdict is None or verdict.status == "not-judged" or entry is None or entry.rule not in GUESSES:
-            return verdict
-        from archlint.engine.gate.file_coverage.guessed_roles import verdict_on_guess
+        if verdict is None:
+            return None
+        if entry and entry.rule in GUESSES and verdict.status != "not-judged":
+            from archlint.engine.gate.file_coverage.guessed_roles import verdict_on_guess
 
-        return verdict_on_guess(path, entry, self._default_inventory, self._revision, self._request) or verdict
+            verdict = verdict_on_guess(path, entry, self._default_inventory, self._revision, self._request) or verdict
+        if not self._has_undecided_environment(path, entry, verdict):
+            return verdict
+        from archlint.engine.gate.file_coverage.sibling_environments import verdict_among_siblings
+
+        return verdict_among_siblings(path, verdict, self._context)
+
+    def _has_undecided_environment(self, path: str, entry: Entry | None, verdict: FileVerdict) -> bool:
+        """Return whether only a guess, or nothing at all, says which environment a skipped file is for."""
+        inventory = self._default_inventory
+        if not inventory.is_production or self._unused.configured_role(path):
+            return False
+        if entry is None:
+            return verdict.status == "not-judged"
+        is_settled = inventory.is_chosen or entry.environment in self._head_inventory.other_productions
+        return GUESSES.get(entry.rule) == "environment" and not is_settled
 
     def _verdict_on_unused_file(self, path: str) -> FileVerdict | None:
         """Return the verdict on a file that production doesn't read.
@@ -237,17 +291,27 @@ class ChangedFileVerdicts:
         suspects = [path for path in compared if path.endswith((*MODULE_FILES, *VARIABLE_FILES, ".hcl"))] or compared
         if all(changes_only_image_tags(self._file(path)) for path in compared):
             return {}
-        changed_parts = self._unreported_parts_with_changed_inputs(verdicts)
-        if not changed_parts:
-            return {}
-        return {suspect: _unchecked_verdict(suspect, changed_parts) for suspect in suspects}
-
-    def _unreported_parts_with_changed_inputs(self, verdicts: Mapping[str, FileVerdict]) -> list[UnreadInput]:
-        """Return the unread Terraform modules and resources whose inputs change, and that no verdict reports yet."""
-        reported_parts = {part for verdict in verdicts.values() for part in verdict.parts}
         changed_parts = []
-        for inputs, is_removed in _changed_inputs(self._comparisons):
-            inventory = self._base_inventory if is_removed else self._head_inventory
+        harmless_kinds: set[str] = set()
+        for part, pair in self._unreported_parts_with_changed_inputs(verdicts):
+            if kinds := self._harmless.kinds_of(pair.edits()):
+                harmless_kinds |= kinds
+            else:
+                changed_parts.append(part)
+        if changed_parts:
+            return {suspect: _unchecked_verdict(suspect, changed_parts) for suspect in suspects}
+        if not harmless_kinds or any(verdicts[suspect].note for suspect in suspects):
+            return {}
+        return {suspect: self._harmless.verdict_with_note(suspect, harmless_kinds) for suspect in suspects}
+
+    def _unreported_parts_with_changed_inputs(
+        self, verdicts: Mapping[str, FileVerdict]
+    ) -> Iterator[tuple[UnreadInput, InputsPair]]:
+        """Yield the unread Terraform modules and resources whose inputs change, and that no verdict reports yet."""
+        reported_parts = {part for verdict in verdicts.values() for part in verdict.parts}
+        for pair in self._inputs.changed_in_terraform():
+            inputs = pair.latest
+            inventory = self._head_inventory if pair.head else self._base_inventory
             path = os.path.realpath(inputs.origin.file.name)
             in_file = (
                 unread for unread in inventory.unread_inputs if unread.path == path and self._needs_review(unread)
@@ -257,8 +321,7 @@ class ChangedFileVerdicts:
                 continue
             is_file_reported = path in verdicts and verdicts[path].status == "not-judged"
             if not is_file_reported and part_at_line.part_id not in reported_parts:
-                changed_parts.append(part_at_line)
-        return changed_parts
+                yield part_at_line, pair
 
     def _verdicts_for_switched_parts(self) -> Iterator[tuple[str, FileVerdict]]:
         """Yield "not checked" for each unchanged unread part that another edit adds to or removes from production."""
@@ -297,24 +360,6 @@ def _configured_roles(snapshots: Iterable[RevisionSnapshot], request: Request) -
         source.name for snapshot in snapshots for source in snapshot.sources if not source.is_other
     )
     return [role for name in manifests for role in configured_choice(configurations.of_manifest(name)).roles]
-
-
-def _changed_inputs(comparisons: Iterable[EnvironmentResult]) -> Iterator[tuple[Inputs, bool]]:
-    """Yield the changed inputs of each unread Terraform module and resource, and whether the change removes it."""
-    for comparison in comparisons:
-        if not comparison.base.drafts:
-            continue
-        base = _inputs_by_address(comparison.base)
-        head = _inputs_by_address(comparison.head)
-        for address, inputs in (base | head).items():
-            if address not in base or address not in head or base[address].values.value != inputs.values.value:
-                yield inputs, address not in head
-
-
-def _inputs_by_address(snapshot: RevisionSnapshot) -> dict[Address, Inputs]:
-    """Return the inputs of a snapshot's unread Terraform modules and resources, by address."""
-    all_inputs = (inputs for draft in snapshot.drafts.values() for inputs in draft.production.inputs)
-    return {inputs.address: inputs for inputs in all_inputs if inputs.address.format == TERRAFORM}
 
 
 def _unchecked_verdict(path: str, parts: Sequence[UnreadInput]) -> FileVerdict:

@@ -7,7 +7,7 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.configuration.search import Configuration
-from archlint.engine.findings.results import Report
+from archlint.engine.findings.results import FileVerdict, Report
 from archlint.engine.reporting.building import system_name_in
 from archlint.engine.request import Request
 from archlint.files.discovery import Source, shown_path
@@ -17,11 +17,14 @@ from archlint.files.revision import Revision
 from archlint.files.tree import DISK
 from archlint.manifest.loading import load
 from archlint.notes import Note
+from archlint.phrases import first_few
 from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.gate.context import GateContext
     from archlint.engine.gate.revision_pair import RevisionPair
+
+_MAX_NAMED_FILES = 3
 
 
 def gate_notes(context: GateContext[Revision], report: Report, policy: Sequence[str]) -> Iterator[str]:
@@ -40,6 +43,15 @@ def gate_notes(context: GateContext[Revision], report: Report, policy: Sequence[
     if request.stand_in is None:
         for manifest in vanished_manifests(context, report):
             yield f"{manifest.name} was checked at {revision.name} but is no longer checked"
+
+
+def notes_on(verdicts: Iterable[FileVerdict]) -> list[Note]:
+    """Return one note for each reason why files pass although no check has read their edits."""
+    files_by_reason: dict[str, list[str]] = {}
+    for verdict in verdicts:
+        if verdict.note:
+            files_by_reason.setdefault(verdict.note, []).append(verdict.file)
+    return [Note(f"{first_few(files, _MAX_NAMED_FILES)}: {reason}") for reason, files in files_by_reason.items()]
 
 
 def changed_policy(context: GateContext[Revision]) -> list[str]:

@@ -33,13 +33,18 @@ def verdicts_without_base(report: Report, context: GateContext[Revision]) -> tup
 def verdicts_on_unread_files(
     compared: EnvironmentResult, context: GateContext[Revision], known: Container[str]
 ) -> Iterator[FileVerdict]:
-    """Yield "not checked" for each changed file of production that no system reads, unless it is `known`."""
+    """Yield a verdict on each changed file of production that no system reads, unless it is `known`."""
     searched = (*compared.base.inventory.searched, *compared.head.inventory.searched)
     files = unread_files(context.revision, context.sources, context.request, searched, _formerly_live(compared))
     if unread := {path: owners for path, owners in files if shown_path(path) not in known}:
+        from archlint.engine.gate.file_coverage.harmless_edits import HarmlessEdits
         from archlint.engine.gate.file_coverage.unread_advice import unread_verdicts
 
-        yield from unread_verdicts(unread, compared.head, context.request)
+        harmless = HarmlessEdits(context)
+        passing = {path: verdict for path in unread if (verdict := harmless.verdict(path))}
+        yield from passing.values()
+        remaining = {path: owners for path, owners in unread.items() if path not in passing}
+        yield from unread_verdicts(remaining, compared.head, context.request)
     yield from _without_base_system(compared)
 
 

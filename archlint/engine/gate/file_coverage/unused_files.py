@@ -137,7 +137,7 @@ class UnusedFiles:
     def by_name(self, path: str) -> FileVerdict | None:
         """Return "unused" or "other-environment" if `roles` or the file's path shows that; else None."""
         relative_path = self._revision.from_root(path)
-        role = self._configured_role(path)
+        role = self.configured_role(path)
         if role == "deploys":
             return None
         if purpose := role or purpose_of(relative_path):
@@ -162,7 +162,7 @@ class UnusedFiles:
             return True
         return label.is_usual and (label.is_certain or _name_ends_with_word(relative_path, label.name))
 
-    def _configured_role(self, path: str) -> str | None:
+    def configured_role(self, path: str) -> str | None:
         """Return the role of the last pattern in `roles` that matches the file, or None."""
         for configured in reversed(self._roles):
             ancestors = with_folders(path)

@@ -1,0 +1,182 @@
+"""Classifies one edit by its key and values, with the table `harmless_edits.tsv`."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Container
+
+from archlint.engine.gate.diff.key_edits import KeyEdit
+from archlint.engine.gate.diff.leaves import Expression
+from archlint.importers.drafting.technologies import collects_telemetry, of_slug, of_words
+from archlint.knowledge.harmless_edits import HarmlessEdit, harmless_edits, has_risky_word
+from archlint.knowledge.words import word_set
+from archlint.manifest.text.credentials import names_a_secret
+from archlint.name_words import words_of_name
+from archlint.records import dataclass
+
+_MAX_LENGTH = 500
+_WITH_DOTTED_NAMES = ("set", "set_string", "parameters")
+"""Lists in which a name such as `env.DEBUG` is a path of Helm values."""
+_ARGUMENT = re.compile(r"\w+\(\d+\)")
+_SWITCH = re.compile(r"(?i)true|false|yes|no|on|off|enabled|disabled")
+_NAME_OF_SWITCH = re.compile(r"(?i)(?<![a-z])(?:(?:en|dis)abled?|features?|ff|flags?|debug|verbose|show|use)(?![a-z])")
+_NAME_OF_IDENTIFIER = re.compile(r"(?i)(?:(?<![a-z])id|version|revision|sha|cent(?:er|re)|year|date|phone)$")
+_IDENTIFIER = re.compile(r"[\w.+-]*")
+_WORDS = re.compile(r"(?:[A-Za-z#][\w#/, -]*)?")
+_SENTENCE = re.compile(r"[A-Z][\w']*+(?:[,.!?:]? [\w']++){2,}[.!?]?")
+_EMAIL = re.compile(r"[\w.+-]++@[\w.-]++")
+_DOMAIN = re.compile(r"(?:\*?\.)?(?:[a-z0-9-]++\.)+[a-z]{2,}\.?")
+_URL = re.compile(r"(?:https?://)?([^/]*+)(?:/[\w./-]*+)?")
+_IMAGE_VERSION = re.compile(r"(?::[\w.-]++)?(?:@sha256:\w++)?$")
+_INPUT = re.compile(r"(?:tostring\()?(?:var|local)\.[\w.-]+\)?")
+
+
+@dataclass(frozen=True, slots=True)
+class EditKinds:
+    """`is_selected` takes the key of a map of labels, and that of a label. `components` are names in the system."""
+
+    is_selected: Callable[[str, str], bool]
+    components: Container[str] = ()
+
+    def of(self, edit: KeyEdit, *, adds_domain: bool = False) -> str | None:
+        """Return the kind of a harmless edit, such as "feature flags", or None if a check may read such an edit."""
+        steps = steps_of(edit)
+        path = ".".join(map(_snake_case, steps))
+        actions = {_action_of(edit)}
+        if adds_domain and edit.base is None:
+            actions.add("add with a domain")
+        rows = (row for row in harmless_edits() if len(path) < _MAX_LENGTH and not actions.isdisjoint(row.edits))
+        return next((row.kind for row in rows if self._fits(row, edit, steps, path)), None)
+
+    def _fits(self, row: HarmlessEdit, edit: KeyEdit, steps: list[str], path: str) -> bool:
+        match = row.keys.fullmatch(path)
+        if match is None or any(len(str(value)) > _MAX_LENGTH for value in edit.values if row.values != "any"):
+            return False
+        groups = match.groupdict()
+        if "label" in groups and self._may_select(steps):
+            return False
+        if "name" in groups:
+            names_component = any(value in self.components for value in edit.values if isinstance(value, str))
+            if names_component or is_risky(groups["name"] or "") or _names_datastore(path):
+                return False
+        if row.values == "same image":
+            return len({_IMAGE_VERSION.sub("", str(value), count=1) for value in edit.values}) == 1
+        name = groups.get("name") or steps[-1]
+        return all(_VALUE_TESTS[row.values](value, name) for value in edit.values)
+
+    def _may_select(self, steps: list[str]) -> bool:
+        """Return whether the label at this path is part of a selector, or something may select by it."""
+        *parents, label = steps
+        prefix, name = re.split(r"[/:]|\.(?!.*[/:.])", f"/{label}")[-2:]
+        words = words_of_name(name)
+        if prefix:  # a prefix shows which controller reads it
+            is_for_others = word_set("label that describes").isdisjoint(words)
+        else:
+            is_for_others = not word_set("label that others select").isdisjoint(words) and "version" not in words
+        is_selector = any(map(names_selector, parents))
+        # `env` and `service` are common labels, and suggest nothing there.
+        has_effect = is_risky(name) and name.lower() not in word_set("label without effect")
+        return is_for_others or is_selector or has_effect or self.is_selected(parents[-1], label)
+
+
+def steps_of(edit: KeyEdit) -> list[str]:
+    """Return the keys of an edit that have a meaning, so without positions in lists and in function calls."""
+    steps: list[str] = []
+    for name in edit.names:
+        if steps and steps[-1] in _WITH_DOTTED_NAMES:
+            steps += name.split(".")
+        elif not _ARGUMENT.fullmatch(name):
+            steps.append(name)
+    return steps
+
+
+def names_selector(text: str) -> bool:
+    return not word_set("selector of labels").isdisjoint(words_of_name(text))
+
+
+def is_risky(text: str) -> bool:
+    """Return whether a name or value suggests a setting that a check would read, or names a dependency."""
+    words = words_of_name(text, digits="attach")
+    technologies = (of_slug(word) for word in words if not collects_telemetry(word))
+    names_dependency = any(known and known.section != "services" for known in technologies)
+    return names_dependency or has_risky_word(text)
+
+
+def _names_datastore(path: str) -> bool:
+    """Return whether a key path is below a datastore, cache or broker, whose variables are its own settings."""
+    words = words_of_name(path, digits="attach")
+    return of_words(" ".join(words)) is not None or not word_set("any datastore").isdisjoint(words)
+
+
+def _snake_case(step: str) -> str:
+    name = "_".join(words_of_name(step, digits="attach"))
+    is_variable = (step.isupper() or "__" in step) and step[:1].isalpha()
+    return name.upper() if is_variable else name or "_"
+
+
+def _action_of(edit: KeyEdit) -> str:
+    if edit.base is None:
+        return "add"
+    return "delete" if edit.head is None else "change"
+
+
+def _is_switch(value: object, name: str) -> bool:
+    if str(value) in ("0", "1"):
+        return _NAME_OF_SWITCH.search(name) is not None
+    return _SWITCH.fullmatch(str(value)) is not None or _is_input(value)
+
+
+def _is_input(value: object) -> bool:
+    """Return whether a value is a variable of Terraform. What it evaluates to is classified separately."""
+    if not isinstance(value, Expression):
+        return False
+    return _INPUT.fullmatch(value.text) is not None and not is_risky(value.text.rpartition(".")[2])
+
+
+def _is_text(value: object, name: str) -> bool:
+    """Return whether a value is a switch, an ID or plain words, and so no number, address, option or reference."""
+    if _is_switch(value, name):
+        return True
+    if not isinstance(value, str | int | float):
+        return False
+    text = str(value)
+    if _NAME_OF_IDENTIFIER.search(name) and _IDENTIFIER.fullmatch(text):
+        return True
+    if _EMAIL.fullmatch(text) or _SENTENCE.fullmatch(text):
+        return True
+    return _WORDS.fullmatch(text) is not None and not is_risky(text)
+
+
+def _is_label(value: object, name: str) -> bool:
+    # A switch is there for a controller, or selects the subcharts under Helm's `tags`.
+    if _SWITCH.fullmatch(str(value)):
+        return False
+    return isinstance(value, str | int | float) or _is_input(value)
+
+
+def _is_domain(value: object, name: str) -> bool:
+    """Return whether a value is a public domain name, and doesn't look like that of a datastore."""
+    if not isinstance(value, str) or not _DOMAIN.fullmatch(value):
+        return False
+    return word_set("private domain").isdisjoint(value.split(".")) and not _names_datastore(value)
+
+
+def _is_public_address(value: object, name: str) -> bool:
+    if not isinstance(value, str):
+        return False
+    urls = [_URL.fullmatch(item) for item in value.replace(",", " ").split()]
+    return bool(urls) and all(url and _is_domain(url[1], name) for url in urls)
+
+
+_VALUE_TESTS: dict[str, Callable[[object, str], bool]] = {
+    "any": lambda value, name: True,
+    # An object type drops other attributes, and may set defaults.
+    "simple type": lambda value, name: "object" not in str(value),
+    "secret": lambda value, name: names_a_secret(name),
+    "switch": _is_switch,
+    "text": _is_text,
+    "label": _is_label,
+    "domain": _is_domain,
+    "public address": _is_public_address,
+}
+"""The names in the column `values`, except `same image`. Each test takes a value and the name of its key."""

@@ -1,0 +1,180 @@
+"""Decides whether the edits of a file that archlint can't read are all of kinds that no check reads."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Container, Iterable, Iterator, Sequence
+from functools import cache, cached_property
+
+from archlint.engine.findings.results import FileVerdict
+from archlint.engine.gate.context import GateContext
+from archlint.engine.gate.diff.key_edits import HCL_FILES, KeyEdit, edits_in, leaves_in, lines_above
+from archlint.engine.gate.diff.leaves import Expression, Leaf
+from archlint.engine.gate.file_coverage.edit_kinds import EditKinds, is_risky, names_selector, steps_of
+from archlint.engine.gate.file_coverage.evaluated_inputs import EvaluatedInputs
+from archlint.files.discovery import shown_path
+from archlint.files.inventory import UnreadInput
+from archlint.files.revision import Revision
+from archlint.knowledge.words import word_list
+from archlint.phrases import listed
+
+_SAME_VALUES = "declarations"
+_MAX_HOPS = 6
+_DEFINITION = re.compile(r"\{\{-? *define\b")
+
+
+class HarmlessEdits:
+    """Classifies the edits of a change. Paths are real and absolute."""
+
+    def __init__(
+        self, context: GateContext[Revision], inputs: EvaluatedInputs | None = None, components: Container[str] = ()
+    ) -> None:
+        self._revision = context.revision
+        self._file = context.file
+        self._inputs = inputs or EvaluatedInputs(())
+        self._kinds = EditKinds(cache(self._is_selected), components)
+        self._leaves = cache(lambda path: leaves_in(path, self._file(path).head))
+
+    def verdict(
+        self, path: str, base_parts: Sequence[UnreadInput] = (), head_parts: Sequence[UnreadInput] = ()
+    ) -> FileVerdict | None:
+        """Return "compared" with a note if all edits of a file are harmless; else None.
+
+        If only some parts of the file are unread, pass those. Its other edits are compared as usual.
+        """
+        file = self._file(path)
+        if not any(file.base) or not any(file.head) or file.base == file.head:
+            return None
+        edits = edits_in(path, file)
+        is_read = bool(base_parts or head_parts)
+        if is_read and edits:
+            edits = [
+                edit
+                for edit in edits
+                if _is_in(edit.base, base_parts, file.deleted) or _is_in(edit.head, head_parts, file.replaced)
+            ]
+            if not edits:  # the changed lines of these parts are not understood
+                return None
+        kinds = self.kinds_of(edits, path, is_read=is_read)
+        if kinds is None or self.kinds_of(self._inputs.overridden_by(path, self._revision.changed)) is None:
+            return None
+        return self.verdict_with_note(path, kinds or {"formatting"})
+
+    @staticmethod
+    def verdict_with_note(path: str, kinds: Iterable[str]) -> FileVerdict:
+        note = f"the edits that archlint can't evaluate only change {listed(sorted(kinds))}, which no check reads"
+        return FileVerdict(shown_path(path), "compared", note=note)
+
+    def kinds_of(self, edits: Sequence[KeyEdit], path: str = "", *, is_read: bool = False) -> set[str] | None:
+        """Return the kinds of these edits, or None unless all are harmless. `path` is the file that has them."""
+        adds_domain = any(edit.base is None and self._kinds.of(edit) == "domain names" for edit in edits)
+        kinds = set()
+        for edit in edits:
+            kind = self._kind(edit, path, is_read, _MAX_HOPS)
+            if kind is None and adds_domain and self._kinds.of(edit) is None:
+                kind = self._kinds.of(edit, adds_domain=True)
+            if kind is None:
+                return None
+            kinds.add(kind)
+        return kinds
+
+    def _kind(self, edit: KeyEdit, path: str, is_read: bool, hops: int) -> str | None:
+        """Return the kind of an edit. A variable of Terraform is also classified by the keys that use it."""
+        if is_read and self._inputs.keeps_value(path, edit.names):
+            return _SAME_VALUES
+        if edit.names[:1] == ["Kustomization"] or os.path.basename(path).startswith("kustomization."):
+            if not {"commonLabels", "labels"}.isdisjoint(edit.names[:2]):  # Kustomize may add these to selectors
+                return None
+        own_kind = self._kinds.of(edit)
+        uses = list(self._uses(edit, path)) if hops else []
+        if not uses:
+            return own_kind
+        kinds = [self._kind(use, use_path, is_read, hops - 1) for use_path, use in uses]
+        if all(kinds):
+            return own_kind or next((kind for kind in kinds if kind != _SAME_VALUES), _SAME_VALUES)
+        unrecognised = (use for (_, use), kind in zip(uses, kinds, strict=True) if kind is None)
+        return None if any(map(_has_risky_argument, unrecognised)) else own_kind
+
+    def _uses(self, edit: KeyEdit, path: str) -> Iterator[tuple[str, KeyEdit]]:
+        """Yield the edit of a variable, local or module argument as an edit of each key that uses it, with its file."""
+        variable = self._variable_of(edit, path)
+        if variable is None:
+            return
+        reference, inner_keys = variable
+        pattern = re.compile(rf"\b{re.escape(reference)}(?![\w-])((?:\.[\w-]+)*)")
+        for use_path, leaf, text in self._expressions_with(reference):
+            for match in pattern.finditer(text):
+                selected = match[1].split(".")[1:]
+                if all(key == step for key, step in zip(inner_keys, selected, strict=False)):
+                    yield use_path, edit._replace(keys=(*leaf.keys, *inner_keys[len(selected) :]))
+
+    def _variable_of(self, edit: KeyEdit, path: str) -> tuple[str, list[str]] | None:
+        """Return the reference to what an edit sets, such as `var.app`, and the edit's keys inside that value."""
+        match steps_of(edit):
+            case [name, *keys] if path.endswith((".tfvars", ".tfvars.json")):
+                return f"var.{name}", keys
+            case ["variable", name, "default", *keys] if path.endswith(HCL_FILES):
+                return f"var.{name}", keys
+            case ["locals", name, *keys] if path.endswith(HCL_FILES):
+                return f"local.{name}", keys
+            case ["module", module, name, *keys] if path.endswith(HCL_FILES) and self._is_local(module, path):
+                return f"var.{name}", keys
+        return None
+
+    def _is_local(self, module: str, path: str) -> bool:
+        sources = (leaf.value for leaf in self._leaves(path) or () if leaf.keys == ("module", module, "source"))
+        return any(str(source).startswith(".") for source in sources)
+
+    def _expressions_with(self, reference: str) -> Iterator[tuple[str, Leaf, str]]:
+        """Yield the file, leaf and text of each HCL expression that may have the reference, in any module."""
+        for path in self._deployment_files:
+            if not path.endswith(HCL_FILES) or not any(reference in line for line in self._file(path).head):
+                continue
+            # A file that doesn't parse may use it for anything.
+            for leaf in self._leaves(path) or [Leaf(("count",), Expression(reference))]:
+                is_validation = leaf.keys[:1] == ("variable",)
+                if isinstance(leaf.value, Expression) and not is_validation:
+                    yield path, leaf, leaf.value.text
+
+    def _is_selected(self, labels: str, label: str) -> bool:
+        """Return whether a selector in either revision has this label, or a template puts all `labels` into one."""
+        pattern = re.compile(rf"(?<![\w/-]){re.escape(label)}(?![\w/-])|Values[\w.]*\.{re.escape(labels)}\b")
+        for path in self._deployment_files:
+            file = self._file(path)
+            for lines in (file.base, file.head):
+                numbers = (number for number, line in enumerate(lines, 1) if pattern.search(line))
+                if any(_is_in_selector(lines, number, pattern) for number in numbers):
+                    return True
+        return False
+
+    @cached_property
+    def _deployment_files(self) -> list[str]:
+        revision = self._revision
+        paths = {*(os.path.join(revision.repository.root, path) for path in revision.paths), *revision.changed}
+        return sorted(path for path in paths if path.endswith(word_list("ending of a deployment file")))
+
+
+def _is_in(leaf: Leaf | None, parts: Iterable[UnreadInput], changed_lines: Container[int]) -> bool:
+    """Return whether a value, or a changed key above it, is on the lines of one of these parts."""
+    if leaf is None:
+        return False
+    lines = {*leaf.lines, *(line for line in leaf.headings if line in changed_lines)}
+    return any(part.has_any(lines) for part in parts)
+
+
+def _has_risky_argument(use: KeyEdit) -> bool:
+    """Return whether a key below the type and labels of an HCL block suggests a setting that a check would read."""
+    steps = steps_of(use)
+    header_length = {"resource": 3, "data": 3, "module": 2, "output": 2}.get(steps[0], 0)
+    return any(is_risky(step) or names_selector(step) for step in steps[header_length:])
+
+
+def _is_in_selector(lines: Sequence[str], number: int, label: re.Pattern[str]) -> bool:
+    """Return whether a line, a block around it, or the named template that it is in, selects by labels."""
+    line = lines[number - 1]
+    around = [label.sub("", line), *lines_above(lines, number)]
+    if line.lstrip().startswith("{{"):  # its indentation means nothing
+        around += lines[max(number - 4, 0) : number - 1]
+    definitions = [text for text in lines[:number] if _DEFINITION.match(text)]
+    return any(map(names_selector, (*around, *definitions[-1:])))
