@@ -7,8 +7,9 @@ from collections.abc import Callable, Container
 
 from archlint.engine.gate.diff.key_edits import KeyEdit
 from archlint.engine.gate.diff.leaves import Expression
-from archlint.importers.drafting.technologies import collects_telemetry, of_slug, of_words
 from archlint.knowledge.harmless_edits import HarmlessEdit, harmless_edits, has_risky_word
+from archlint.knowledge.known_names import NAMES
+from archlint.knowledge.known_signs import KINDS
 from archlint.knowledge.words import word_set
 from archlint.manifest.text.credentials import names_a_secret
 from archlint.name_words import words_of_name
@@ -57,6 +58,7 @@ class EditKinds:
             return False
         if "name" in groups:
             names_component = any(value in self.components for value in edit.values if isinstance(value, str))
+            # The variables of a datastore are its own settings, and not an application's.
             if names_component or is_risky(groups["name"] or "") or _names_datastore(path):
                 return False
         if row.values == "same image":
@@ -96,16 +98,20 @@ def names_selector(text: str) -> bool:
 
 def is_risky(text: str) -> bool:
     """Return whether a name or value suggests a setting that a check would read, or names a dependency."""
-    words = words_of_name(text, digits="attach")
-    technologies = (of_slug(word) for word in words if not collects_telemetry(word))
-    names_dependency = any(known and known.section != "services" for known in technologies)
-    return names_dependency or has_risky_word(text)
+    return has_risky_word(text) or _names_datastore(text) or "external" in _kinds_of_technologies(text)
+
+
+def _kinds_of_technologies(text: str) -> set[str]:
+    """Return the kinds of the technologies that a text names, except those for telemetry."""
+    # Two letters, such as `es`, are more often a language.
+    words = (word for word in words_of_name(text, digits="attach") if len(word) > 2 and word in NAMES)
+    return {KINDS[str(NAMES[word][0])] for word in words if word not in word_set("provider of telemetry")}
 
 
 def _names_datastore(path: str) -> bool:
-    """Return whether a key path is below a datastore, cache or broker, whose variables are its own settings."""
-    words = words_of_name(path, digits="attach")
-    return of_words(" ".join(words)) is not None or not word_set("any datastore").isdisjoint(words)
+    """Return whether a name or key path has the name of a datastore, cache or broker."""
+    has_generic_name = not word_set("any datastore").isdisjoint(words_of_name(path))
+    return has_generic_name or not _kinds_of_technologies(path).isdisjoint(("datastore", "cache", "broker"))
 
 
 def _snake_case(step: str) -> str:

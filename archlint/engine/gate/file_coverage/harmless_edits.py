@@ -83,9 +83,9 @@ class HarmlessEdits:
         """Return the kind of an edit. A variable of Terraform is also classified by the keys that use it."""
         if is_read and self._inputs.keeps_value(path, edit.names):
             return _SAME_VALUES
-        if edit.names[:1] == ["Kustomization"] or os.path.basename(path).startswith("kustomization."):
-            if not {"commonLabels", "labels"}.isdisjoint(edit.names[:2]):  # Kustomize may add these to selectors
-                return None
+        # Kustomize adds these labels to selectors too.
+        if "commonLabels" in edit.names and os.path.basename(path).lower().startswith("kustomization"):
+            return None
         own_kind = self._kinds.of(edit)
         uses = list(self._uses(edit, path)) if hops else []
         if not uses:
