@@ -3,18 +3,19 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from archlint.engine.findings.results import FileVerdict
 from archlint.engine.gate.context import GateContext
 from archlint.engine.gate.diff.key_edits import leaves_in
 from archlint.engine.gate.diff.leaves import Keys
+from archlint.engine.gate.diff.lines import ChangedFile
 from archlint.engine.gate.file_coverage.unread_files import settings_in
 from archlint.files.discovery import shown_path
 from archlint.files.revision import Revision
 from archlint.importers.selection.environments import PRODUCTION, is_place, is_shared, is_standby, kind_of, words_of
 from archlint.importers.selection.productions import is_stage
-from archlint.importers.selection.signs import environments_in
+from archlint.importers.selection.signs import environments_in, sign_of_production
 from archlint.knowledge.words import word_set
 from archlint.records import NamedTuple
 
@@ -38,32 +39,54 @@ def verdict_among_siblings(path: str, verdict: FileVerdict, context: GateContext
     siblings = _siblings_of(path, context.revision)
     if siblings is None:
         return verdict
+    name = siblings.name
     file = context.file(path)
     # The base version decides, or weakening a production would make it look like a stage.
     lines = file.base or file.head
     values = _values_in(path, lines)
     productions = [_values_in(other, context.file(other).base) for other in siblings.productions]
     stages = [_values_in(other, context.file(other).base) for other in siblings.stages]
-    words = words_of(siblings.name)
-    environments = environments_in("\n".join(file.base)) | environments_in("\n".join(file.head))
-    may_be_production = is_standby(words) or all(map(is_place, words)) or PRODUCTION in environments
-    has_their_keys = any(values.keys() & other.keys() for other in (*productions, *stages))
-    is_named_stage = siblings.name in word_set("whole name of a stage") or is_stage(siblings.name)
-    has_stage_values = has_their_keys and (bool(environments) or _is_like_stage(values, productions, stages))
-    note = f"it seems to be for '{siblings.name}', which isn't a production environment"
-    other_environment = FileVerdict(shown_path(path), "other-environment", f"it is for {siblings.name}", note=note)
 
-    if not may_be_production and not is_shared(siblings.name) and (is_named_stage or has_stage_values):
-        return other_environment
+    if is_shared(name) or _has_other_keys(values, (*productions, *stages)):
+        doubt = "several environments may share it"
+    elif _may_be_production(name, file):
+        doubt = f"'{name}' may be a production environment"
+    elif _is_stage_name(name) or _shows_stage("\n".join(lines), values, productions, stages):
+        return _verdict_on_stage(path, name)
+    elif any(_shared_settings(values, production) for production in productions):
+        doubt = f"it has the same settings as production, so '{name}' may be a production environment too"
+    else:
+        return verdict if verdict.status == "not-judged" else _verdict_on_stage(path, name)
+
     if verdict.status == "not-judged" or settings_in(file.base, path) == settings_in(file.head, path):
         return verdict
-    if is_shared(siblings.name) or (values and not has_their_keys):
-        reason = "several environments may share it"
-    elif any(_shared_settings(values, production) for production in productions):
-        reason = f"it has settings of production, so '{siblings.name}' may be a production environment too"
-    else:
-        return other_environment
-    return FileVerdict(shown_path(path), "not-judged", reason, _ADVICE)
+    return FileVerdict(shown_path(path), "not-judged", doubt, _ADVICE)
+
+
+def _verdict_on_stage(path: str, name: str) -> FileVerdict:
+    note = f"skipped because '{name}' doesn't seem to be a production environment"
+    return FileVerdict(shown_path(path), "other-environment", f"it is for {name}", note=note)
+
+
+def _is_stage_name(name: str) -> bool:
+    return name in word_set("whole name of a stage") or is_stage(name)
+
+
+def _may_be_production(name: str, file: ChangedFile) -> bool:
+    """Return whether the name is that of a standby or a region, or the file names production as its environment."""
+    words = words_of(name)
+    names_production = any(PRODUCTION in environments_in("\n".join(lines)) for lines in (file.base, file.head))
+    return names_production or is_standby(words) or all(map(is_place, words))
+
+
+def _has_other_keys(values: _Values, siblings: Iterable[_Values]) -> bool:
+    """Return whether a file sets values, but none that a sibling sets. The keys above them may have other names."""
+    own_keys = set(map(_last_name, values))
+    return bool(own_keys) and own_keys.isdisjoint(_last_name(keys) for sibling in siblings for keys in sibling)
+
+
+def _last_name(keys: Keys) -> str:
+    return next((key for key in reversed(keys) if isinstance(key, str)), "")
 
 
 def _siblings_of(path: str, revision: Revision) -> _Siblings | None:
@@ -111,8 +134,9 @@ def _shared_settings(values: _Values, other: _Values) -> set[Keys]:
     return {keys for keys in same if str(values[keys]).isdigit() or str(values[keys]).lower() in ("true", "false")}
 
 
-def _is_like_stage(values: _Values, productions: Sequence[_Values], stages: Sequence[_Values]) -> bool:
-    """Return whether a file agrees with a stage where that differs from production, and never the reverse."""
+def _shows_stage(text: str, values: _Values, productions: Sequence[_Values], stages: Sequence[_Values]) -> bool:
+    """Return whether a file names a stage, or sides with one, and never with production, where the two differ."""
+    if sign_of_production("", text):
+        return False
     like_production = {keys for production in productions for keys in _shared_settings(values, production)}
-    like_stages = (_shared_settings(values, stage) for stage in stages)
-    return any(like_stage > like_production for like_stage in like_stages)
+    return bool(environments_in(text)) or any(_shared_settings(values, stage) > like_production for stage in stages)

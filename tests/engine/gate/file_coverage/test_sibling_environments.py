@@ -43,14 +43,14 @@ LAYOUTS = {
 def weaken(layout: str, name: str, size: str) -> str:
     """Commit the files of `dev`, `prod` and one more environment, lower that one's size, and return its file."""
     shared, path, text = LAYOUTS[layout]
-    sizes = {"dev": "2", "prod": "7", name: size}
+    sizes = {"dev": "1", "prod": "7", name: size}
     commit(shared | {path.replace("NAME", own): text.replace("SIZE", value) for own, value in sizes.items()})
     edit(path.replace("NAME", name), size, "0")
     return path.replace("NAME", name)
 
 
 @pytest.mark.parametrize("layout", LAYOUTS)
-@pytest.mark.parametrize(("name", "size"), [("training", "7"), ("otter", "2")])
+@pytest.mark.parametrize(("name", "size"), [("training", "7"), ("otter", "1")])
 def test_a_stage_passes_with_a_note(gate, layout, name, size):
     file = weaken(layout, name, size)
     assert not gate(*FILES)
@@ -59,7 +59,7 @@ def test_a_stage_passes_with_a_note(gate, layout, name, size):
 
 
 @pytest.mark.parametrize("layout", LAYOUTS)
-@pytest.mark.parametrize(("name", "size"), [("acme", "7"), ("dr", "2"), ("eu-west-1", "2"), ("common", "2")])
+@pytest.mark.parametrize(("name", "size"), [("acme", "7"), ("dr", "1"), ("eu-west-1", "1"), ("common", "1")])
 def test_a_shared_file_or_a_possible_production_is_not_skipped(gate, layout, name, size):
     weaken(layout, name, size)
     gate(*FILES)
