@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from archlint.engine.gate.diff.leaves import Expression
+from archlint.engine.gate.diff.leaves import ComputedValue
 from archlint.importers.expanders.hcl.language import syntax
 from archlint.importers.expanders.hcl.language.parsing import parse
 from archlint.production.parts import Fields, Items, Origin, Part, SourceError, SourceFile
@@ -71,7 +71,7 @@ def _part_of(expression: syntax.Expression, origin: Origin) -> Part:
             for key, value, entry_origin in entries:
                 fields.put(_text_of(key, origin).strip("'"), _part_of(value, entry_origin or origin))
             return _part(fields, origin)
-    return _part(Expression(_text_of(expression, origin)), origin)
+    return _part(ComputedValue(_text_of(expression, origin)), origin)
 
 
 def _text_of(expression: syntax.Expression, origin: Origin) -> str:

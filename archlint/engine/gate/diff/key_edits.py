@@ -9,9 +9,9 @@ from archlint.engine.gate.diff.comments import TEMPLATE_CODE
 from archlint.engine.gate.diff.leaves import (
     NAME_KEYS,
     VALUE_KEYS,
-    Expression,
+    ComputedValue,
+    KeyedValue,
     Keys,
-    Leaf,
     Order,
     leaves_of,
     leaves_of_documents,
@@ -31,8 +31,8 @@ class KeyEdit(NamedTuple):
     """A key whose value differs. A revision that doesn't have the key has None."""
 
     keys: Keys
-    base: Leaf | None
-    head: Leaf | None
+    base: KeyedValue | None
+    head: KeyedValue | None
 
     @property
     def names(self) -> list[str]:
@@ -57,7 +57,7 @@ def edits_in(path: str, file: ChangedFile) -> list[KeyEdit]:
     return _pair_lines(base_lines, head_lines)
 
 
-def leaves_in(path: str, lines: Sequence[str]) -> list[Leaf] | None:
+def leaves_in(path: str, lines: Sequence[str]) -> list[KeyedValue] | None:
     """Return the values of a YAML, JSON, TOML or HCL file, or None if it has another format or doesn't parse."""
     file = ParsedFile(path, "\n".join(lines) + "\n")
     try:
@@ -70,7 +70,7 @@ def leaves_in(path: str, lines: Sequence[str]) -> list[Leaf] | None:
         return None
 
 
-def edits_between(base: Iterable[Leaf], head: Iterable[Leaf]) -> list[KeyEdit]:
+def edits_between(base: Iterable[KeyedValue], head: Iterable[KeyedValue]) -> list[KeyEdit]:
     base_leaves = {leaf.keys: leaf for leaf in base}
     head_leaves = {leaf.keys: leaf for leaf in head}
     all_keys = base_leaves | head_leaves
@@ -95,9 +95,9 @@ def _differs(edit: KeyEdit) -> bool:
     return type(base) is not type(head) or base != head
 
 
-def _pair_lines(base: Sequence[Leaf], head: Sequence[Leaf]) -> list[KeyEdit]:
+def _pair_lines(base: Sequence[KeyedValue], head: Sequence[KeyedValue]) -> list[KeyEdit]:
     """Return an edit for each changed line. One that keeps its text counts too, as it may move into a condition."""
-    unpaired: dict[Keys, list[Leaf]] = {}
+    unpaired: dict[Keys, list[KeyedValue]] = {}
     for leaf in base:
         unpaired.setdefault(leaf.keys, []).append(leaf)
     edits = []
@@ -107,7 +107,7 @@ def _pair_lines(base: Sequence[Leaf], head: Sequence[Leaf]) -> list[KeyEdit]:
     return edits + [KeyEdit(leaf.keys, leaf, None) for leaves in unpaired.values() for leaf in leaves]
 
 
-def _leaves_on(lines: Sequence[str], numbers: Iterable[int]) -> Iterator[Leaf]:
+def _leaves_on(lines: Sequence[str], numbers: Iterable[int]) -> Iterator[KeyedValue]:
     """Yield the value on each of these lines, except comments. A line that isn't a plain assignment has no keys."""
     for number in numbers:
         text = lines[number - 1]
@@ -117,11 +117,11 @@ def _leaves_on(lines: Sequence[str], numbers: Iterable[int]) -> Iterator[Leaf]:
         own_lines = range(number, number + 1)
         assignment = _assignment_at(lines, number)
         if assignment is None:
-            yield Leaf((), Expression(text), own_lines)
+            yield KeyedValue((), ComputedValue(text), own_lines)
             continue
         key, value, first_line = assignment
         headings = (_split_line(line) for line in reversed(lines_above(lines, first_line)))
-        yield Leaf((*(heading[1] for heading in headings if heading), key), value, own_lines)
+        yield KeyedValue((*(heading[1] for heading in headings if heading), key), value, own_lines)
 
 
 def _assignment_at(lines: Sequence[str], number: int) -> tuple[str, str, int] | None:

@@ -22,7 +22,7 @@ _YAML_1_1_BOOLEANS = ("yes", "no", "on", "off", "y", "n")
 _MAX_DEPTH = 60
 
 
-class Expression(NamedTuple):
+class ComputedValue(NamedTuple):
     """A value that is computed, such as `var.size`. `text` is empty if nothing is known about it."""
 
     text: str
@@ -34,7 +34,7 @@ class Order(NamedTuple):
     names: tuple[str, ...]
 
 
-class Leaf(NamedTuple):
+class KeyedValue(NamedTuple):
     """A single value. `lines` are its own, and `headings` those of the keys above it."""
 
     keys: Keys
@@ -43,7 +43,7 @@ class Leaf(NamedTuple):
     headings: tuple[int, ...] = ()
 
 
-def leaves_of_documents(documents: Sequence[Part]) -> Iterator[Leaf]:
+def leaves_of_documents(documents: Sequence[Part]) -> Iterator[KeyedValue]:
     """Yield the values of all documents. Those of a Kubernetes object start with its kind and name."""
     seen: Counter[Keys] = Counter()
     for document in documents:
@@ -52,7 +52,7 @@ def leaves_of_documents(documents: Sequence[Part]) -> Iterator[Leaf]:
         seen[name] += 1
 
 
-def leaves_of(part: Part, keys: Keys = (), headings: tuple[int, ...] = ()) -> Iterator[Leaf]:
+def leaves_of(part: Part, keys: Keys = (), headings: tuple[int, ...] = ()) -> Iterator[KeyedValue]:
     """Yield each single value at or below a part. `{name: A, value: b}` and `A=b` in a list are read as `A: b`."""
     if part.value and isinstance(part.value, Fields | Items) and len(keys) < _MAX_DEPTH:
         inner_headings = (*headings, _lines_of(part.origin).start)
@@ -64,14 +64,14 @@ def leaves_of(part: Part, keys: Keys = (), headings: tuple[int, ...] = ()) -> It
     lines = range(_lines_of(part.origin).start, _lines_of(part.value_origin).stop)
     embedded = _embedded_leaves(part, keys)
     for leaf in embedded:
-        yield Leaf((*keys, *leaf.keys), leaf.value, lines, headings)
+        yield KeyedValue((*keys, *leaf.keys), leaf.value, lines, headings)
     if not embedded:
-        yield Leaf(keys, _value_of(part), lines, headings)
+        yield KeyedValue(keys, _value_of(part), lines, headings)
 
 
 def _value_of(part: Part) -> object:
     if part.is_unknown:
-        return Expression("")
+        return ComputedValue("")
     origin = part.value_origin
     is_quoted = origin.file.text[origin.start : origin.start + 1] in ("'", '"')
     # Helm and Kubernetes read an unquoted `no` as false, so adding quotes is an edit.
@@ -80,14 +80,14 @@ def _value_of(part: Part) -> object:
     return part.value
 
 
-def _leaves_of_list(part: Part, keys: Keys, headings: tuple[int, ...]) -> Iterator[Leaf]:
+def _leaves_of_list(part: Part, keys: Keys, headings: tuple[int, ...]) -> Iterator[KeyedValue]:
     items = list(part.each())
     names = [name for name in map(_name_of_item, items) if name]
     if len(set(names)) < len(items):
         for index, item in enumerate(items):
             yield from leaves_of(item, (*keys, index), headings)
         return
-    yield Leaf((*keys, -1), Order(tuple(names)), range(headings[-1], _lines_of(part.value_origin).stop), headings)
+    yield KeyedValue((*keys, -1), Order(tuple(names)), range(headings[-1], _lines_of(part.value_origin).stop), headings)
     for name, item in zip(names, items, strict=True):
         if isinstance(item.value, str):
             yield from leaves_of(item.with_value(item.value.partition("=")[2]), (*keys, name), headings)
@@ -95,7 +95,7 @@ def _leaves_of_list(part: Part, keys: Keys, headings: tuple[int, ...]) -> Iterat
         item_headings = (*headings, _lines_of(item.origin).start)
         fields = [(key, inner) for key, inner in item.items() if not (key in NAME_KEYS and inner.text() == name)]
         if not fields:
-            yield Leaf((*keys, name), Expression(""), _lines_of(item.origin), headings)
+            yield KeyedValue((*keys, name), ComputedValue(""), _lines_of(item.origin), headings)
         for key, inner in fields:
             is_value = key in VALUE_KEYS and len(fields) == 1
             yield from leaves_of(inner, (*keys, name) if is_value else (*keys, name, key), item_headings)
@@ -108,7 +108,7 @@ def _name_of_item(item: Part) -> str | None:
     return item.first(*NAME_KEYS).text()
 
 
-def _embedded_leaves(part: Part, keys: Keys) -> list[Leaf]:
+def _embedded_leaves(part: Part, keys: Keys) -> list[KeyedValue]:
     """Return the values of the YAML or JSON in a text, such as the `values` of an Argo CD application."""
     name = next((key for key in reversed(keys) if isinstance(key, str)), "")
     text = part.value

@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Container
 
 from archlint.engine.gate.diff.key_edits import KeyEdit
-from archlint.engine.gate.diff.leaves import Expression
+from archlint.engine.gate.diff.leaves import ComputedValue
 from archlint.knowledge.harmless_edits import HarmlessEdit, harmless_edits, has_risky_word
 from archlint.knowledge.known_names import NAMES
 from archlint.knowledge.known_signs import KINDS
@@ -134,7 +134,7 @@ def _is_switch(value: object, name: str) -> bool:
 
 def _is_input(value: object) -> bool:
     """Return whether a value is a variable of Terraform. What it evaluates to is classified separately."""
-    if not isinstance(value, Expression):
+    if not isinstance(value, ComputedValue):
         return False
     return _INPUT.fullmatch(value.text) is not None and not is_risky(value.text.rpartition(".")[2])
 

@@ -8,7 +8,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from archlint.engine.gate.diff.key_edits import KeyEdit, edits_between
-from archlint.engine.gate.diff.leaves import Expression, Leaf, leaves_of
+from archlint.engine.gate.diff.leaves import ComputedValue, KeyedValue, leaves_of
 from archlint.production.identity import TERRAFORM, Address
 from archlint.production.inputs import HELM, Inputs
 from archlint.production.parts import Part, nested_mappings
@@ -39,7 +39,7 @@ class InputsPair(NamedTuple):
     def edits(self) -> list[KeyEdit]:
         """Return the edits of the values. Adding or removing the whole thing is one edit without keys."""
         if self.base is None or self.head is None:
-            return [KeyEdit((), None, Leaf((), Expression("")))]
+            return [KeyEdit((), None, KeyedValue((), ComputedValue("")))]
         keys = _block_of(self.latest.address)
         return edits_between(leaves_of(self.base.values, keys), leaves_of(self.head.values, keys))
 
@@ -104,7 +104,7 @@ def _has_same_known_value(pair: InputsPair, argument: str) -> bool:
         return False
     base = pair.base.values[argument]
     head = pair.head.values[argument]
-    has_gaps = any(isinstance(leaf.value, Expression | Link) for leaf in leaves_of(head))
+    has_gaps = any(isinstance(leaf.value, ComputedValue | Link) for leaf in leaves_of(head))
     is_open = any(mapping.value.is_open for mapping in nested_mappings(head))
     return bool(head) and not has_gaps and not is_open and base.value == head.value
 

@@ -10,16 +10,17 @@ from functools import cache, cached_property
 from archlint.engine.findings.results import FileVerdict
 from archlint.engine.gate.context import GateContext
 from archlint.engine.gate.diff.key_edits import HCL_FILES, KeyEdit, edits_in, leaves_in, lines_above
-from archlint.engine.gate.diff.leaves import Expression, Leaf
+from archlint.engine.gate.diff.leaves import ComputedValue, KeyedValue
 from archlint.engine.gate.file_coverage.edit_kinds import EditKinds, is_risky, names_selector, steps_of
 from archlint.engine.gate.file_coverage.evaluated_inputs import EvaluatedInputs
+from archlint.engine.gate.file_coverage.unused_files import MODULE_FILES
 from archlint.files.discovery import shown_path
 from archlint.files.inventory import UnreadInput
 from archlint.files.revision import Revision
 from archlint.knowledge.words import word_list
 from archlint.phrases import listed
 
-_SAME_VALUES = "declarations"
+_DECLARATIONS = "declarations"
 _MAX_HOPS = 6
 _DEFINITION = re.compile(r"\{\{-? *define\b")
 
@@ -82,17 +83,20 @@ class HarmlessEdits:
     def _kind(self, edit: KeyEdit, path: str, is_read: bool, hops: int) -> str | None:
         """Return the kind of an edit. A variable of Terraform is also classified by the keys that use it."""
         if is_read and self._inputs.keeps_value(path, edit.names):
-            return _SAME_VALUES
+            return _DECLARATIONS
         # Kustomize adds these labels to selectors too.
         if "commonLabels" in edit.names and os.path.basename(path).lower().startswith("kustomization"):
             return None
         own_kind = self._kinds.of(edit)
+        # Elsewhere, a key such as `output` is a setting.
+        if own_kind == _DECLARATIONS and not path.endswith(MODULE_FILES):
+            return None
         uses = list(self._uses(edit, path)) if hops else []
         if not uses:
             return own_kind
         kinds = [self._kind(use, use_path, is_read, hops - 1) for use_path, use in uses]
         if all(kinds):
-            return own_kind or next((kind for kind in kinds if kind != _SAME_VALUES), _SAME_VALUES)
+            return own_kind or next((kind for kind in kinds if kind != _DECLARATIONS), _DECLARATIONS)
         unrecognised = (use for (_, use), kind in zip(uses, kinds, strict=True) if kind is None)
         return None if any(map(_has_risky_argument, unrecognised)) else own_kind
 
@@ -126,15 +130,15 @@ class HarmlessEdits:
         sources = (leaf.value for leaf in self._leaves(path) or () if leaf.keys == ("module", module, "source"))
         return any(str(source).startswith(".") for source in sources)
 
-    def _expressions_with(self, reference: str) -> Iterator[tuple[str, Leaf, str]]:
+    def _expressions_with(self, reference: str) -> Iterator[tuple[str, KeyedValue, str]]:
         """Yield the file, leaf and text of each HCL expression that may have the reference, in any module."""
         for path in self._deployment_files:
             if not path.endswith(HCL_FILES) or not any(reference in line for line in self._file(path).head):
                 continue
             # A file that doesn't parse may use it for anything.
-            for leaf in self._leaves(path) or [Leaf(("count",), Expression(reference))]:
+            for leaf in self._leaves(path) or [KeyedValue(("count",), ComputedValue(reference))]:
                 is_validation = leaf.keys[:1] == ("variable",)
-                if isinstance(leaf.value, Expression) and not is_validation:
+                if isinstance(leaf.value, ComputedValue) and not is_validation:
                     yield path, leaf, leaf.value.text
 
     def _is_selected(self, labels: str, label: str) -> bool:
@@ -155,7 +159,7 @@ class HarmlessEdits:
         return sorted(path for path in paths if path.endswith(word_list("ending of a deployment file")))
 
 
-def _is_in(leaf: Leaf | None, parts: Iterable[UnreadInput], changed_lines: Container[int]) -> bool:
+def _is_in(leaf: KeyedValue | None, parts: Iterable[UnreadInput], changed_lines: Container[int]) -> bool:
     """Return whether a value, or a changed key above it, is on the lines of one of these parts."""
     if leaf is None:
         return False

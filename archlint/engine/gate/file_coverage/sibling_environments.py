@@ -10,6 +10,7 @@ from archlint.engine.gate.context import GateContext
 from archlint.engine.gate.diff.key_edits import leaves_in
 from archlint.engine.gate.diff.leaves import Keys
 from archlint.engine.gate.diff.lines import ChangedFile
+from archlint.engine.gate.file_coverage.exclude_advice import roles_advice
 from archlint.engine.gate.file_coverage.unread_files import settings_in
 from archlint.files.discovery import shown_path
 from archlint.files.revision import Revision
@@ -20,7 +21,6 @@ from archlint.knowledge.words import word_set
 from archlint.records import NamedTuple
 
 _Values = dict[Keys, object]
-_ADVICE = "if production uses it, check it in a separate run. Otherwise, list it under `roles` in the configuration"
 
 
 class _Siblings(NamedTuple):
@@ -34,7 +34,7 @@ class _Siblings(NamedTuple):
 def verdict_among_siblings(path: str, verdict: FileVerdict, context: GateContext[Revision]) -> FileVerdict:
     """Return the verdict on a file that production doesn't read, corrected by the files of its neighbours.
 
-    A name alone doesn't tell a stage from a customer's production, so an unknown one is judged by the file's values.
+    A name alone doesn't tell a stage from a customer's production, so the file's values decide for an unknown one.
     """
     siblings = _siblings_of(path, context.revision)
     if siblings is None:
@@ -60,7 +60,9 @@ def verdict_among_siblings(path: str, verdict: FileVerdict, context: GateContext
 
     if verdict.status == "not-judged" or settings_in(file.base, path) == settings_in(file.head, path):
         return verdict
-    return FileVerdict(shown_path(path), "not-judged", doubt, _ADVICE)
+    to_skip = roles_advice([path], "other-environment", context.request)
+    advice = f"review the change manually. If no production environment uses the file, {to_skip}"
+    return FileVerdict(shown_path(path), "not-judged", doubt, advice)
 
 
 def _verdict_on_stage(path: str, name: str) -> FileVerdict:

@@ -142,6 +142,13 @@ def test_a_new_list_of_variables_drops_those_of_the_defaults(gate):
     assert not_judged(gate.report) == ["shop/values-prod.yaml"]
 
 
+def test_only_terraform_has_declarations(gate):
+    commit({"k8s/web.yaml": WEB, "logs/values-prod.yaml": "level: info\n"})
+    edit("logs/values-prod.yaml", "info\n", "info\noutput: {kafka: {acks: 0}}\n")
+    gate(*FILES)
+    assert not_judged(gate.report) == ["logs/values-prod.yaml"]
+
+
 def test_the_comment_has_the_note(archlint):
     commit(SYSTEM)
     edit("k8s/shop.yaml", *FLAG)

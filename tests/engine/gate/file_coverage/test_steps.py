@@ -230,6 +230,17 @@ def test_a_file_skipped_by_inference(incomplete, assert_passes):
     assert_passes(*SINCE, *FILES)
 
 
+@follows("sibling_environments.verdict_among_siblings")
+def test_an_environment_that_may_be_production(incomplete, assert_passes):
+    variables = {f"{name}.tfvars": "standby = true\n" for name in ("prod", "acme")}
+    commit({"main.tf": DATABASE.replace("true", "var.standby"), **variables})
+    edit("acme.tfvars", "true", "false")
+    role = re.findall(r'`("\S+" = "[\w-]+")`', incomplete(*FILES, step="`[roles]`"))[0]
+    commit({"archlint.toml": f"[roles]\n{role}\n"})
+    edit("acme.tfvars", "false", "true")
+    assert_passes(*SINCE, *FILES)
+
+
 @follows("unchecked_files._first_files")
 @pytest.mark.parametrize("options", [(), ("--allow-new-ignores",)])
 def test_a_first_commit(archlint, incomplete, assert_passes, options):
