@@ -15,7 +15,6 @@ from archlint.engine.findings.results import FileVerdict
 from archlint.engine.gate.context import GateContext
 from archlint.engine.gate.diff.comments import changes_only_comments
 from archlint.engine.gate.file_coverage.auxiliary_parts import inputs_of_named_sources, lost_parts, reduced_parts
-from archlint.engine.gate.file_coverage.evaluated_inputs import EvaluatedInputs, InputsPair
 from archlint.engine.gate.file_coverage.other_environments import OtherEnvironments
 from archlint.engine.gate.file_coverage.partly_checked import partly_checked_files
 from archlint.engine.gate.file_coverage.unread_files import changes_only_image_tags
@@ -41,6 +40,7 @@ from archlint.knowledge.auxiliary_parts import is_auxiliary
 from archlint.records import replace
 
 if TYPE_CHECKING:
+    from archlint.engine.gate.file_coverage.evaluated_inputs import EvaluatedInputs, InputsPair
     from archlint.engine.gate.file_coverage.harmless_edits import HarmlessEdits
 
 _ENCRYPTED = re.compile(r"\$ANSIBLE_VAULT;|\bENC\[")
@@ -68,7 +68,6 @@ class ChangedFileVerdicts:
         self._unused = UnusedFiles(revision, self._base_inventory, self._head_inventory, roles, is_chosen=is_chosen)
         self._environments = OtherEnvironments(revision, self._base_inventory, self._head_inventory)
         self._lost_parts = lost_parts(comparisons)
-        self._inputs = EvaluatedInputs(comparisons)
         self._context = context
         self._file = context.file
 
@@ -119,6 +118,12 @@ class ChangedFileVerdicts:
 
     def _counts(self, part: UnreadInput, touched_ids: Container[str]) -> bool:
         return part.part_id in touched_ids or (not part.form and self._needs_review(part))
+
+    @cached_property
+    def _inputs(self) -> EvaluatedInputs:
+        from archlint.engine.gate.file_coverage.evaluated_inputs import EvaluatedInputs
+
+        return EvaluatedInputs(self._comparisons)
 
     @cached_property
     def _harmless(self) -> HarmlessEdits:
@@ -289,7 +294,7 @@ class ChangedFileVerdicts:
         """
         compared = [path for path, verdict in verdicts.items() if verdict.status == "compared"]
         suspects = [path for path in compared if path.endswith((*MODULE_FILES, *VARIABLE_FILES, ".hcl"))] or compared
-        if all(changes_only_image_tags(self._file(path)) for path in compared):
+        if not self._unread_inputs or all(changes_only_image_tags(self._file(path)) for path in compared):
             return {}
         changed_parts = []
         harmless_kinds: set[str] = set()
