@@ -37,6 +37,7 @@ from archlint.importers.selection.gaps import REVIEW_ADVICE
 from archlint.importers.selection.record import StatedRole
 from archlint.importers.selection.rules import GUESSES
 from archlint.knowledge.auxiliary_parts import is_auxiliary
+from archlint.production.identity import TERRAFORM
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -294,7 +295,10 @@ class ChangedFileVerdicts:
         """
         compared = [path for path, verdict in verdicts.items() if verdict.status == "compared"]
         suspects = [path for path in compared if path.endswith((*MODULE_FILES, *VARIABLE_FILES, ".hcl"))] or compared
-        if not self._unread_inputs or all(changes_only_image_tags(self._file(path)) for path in compared):
+        drafts = (draft for snapshot in self._snapshots for draft in snapshot.drafts.values())
+        if not any(inputs.address.format == TERRAFORM for draft in drafts for inputs in draft.production.inputs):
+            return {}
+        if all(changes_only_image_tags(self._file(path)) for path in compared):
             return {}
         changed_parts = []
         harmless_kinds: set[str] = set()
