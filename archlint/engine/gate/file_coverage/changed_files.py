@@ -37,7 +37,7 @@ from archlint.importers.selection.gaps import REVIEW_ADVICE
 from archlint.importers.selection.record import StatedRole
 from archlint.importers.selection.rules import GUESSES
 from archlint.knowledge.auxiliary_parts import is_auxiliary
-from archlint.production.identity import TERRAFORM
+from archlint.production.identity import TERRAFORM, Address
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -295,8 +295,8 @@ class ChangedFileVerdicts:
         """
         compared = [path for path, verdict in verdicts.items() if verdict.status == "compared"]
         suspects = [path for path in compared if path.endswith((*MODULE_FILES, *VARIABLE_FILES, ".hcl"))] or compared
-        drafts = (draft for snapshot in self._snapshots for draft in snapshot.drafts.values())
-        if not any(inputs.address.format == TERRAFORM for draft in drafts for inputs in draft.production.inputs):
+        # Most changes leave these alone, and then need no code that classifies edits.
+        if all(_terraform_inputs(result.base) == _terraform_inputs(result.head) for result in self._comparisons):
             return {}
         if all(changes_only_image_tags(self._file(path)) for path in compared):
             return {}
@@ -369,6 +369,12 @@ def _configured_roles(snapshots: Iterable[RevisionSnapshot], request: Request) -
         source.name for snapshot in snapshots for source in snapshot.sources if not source.is_other
     )
     return [role for name in manifests for role in configured_choice(configurations.of_manifest(name)).roles]
+
+
+def _terraform_inputs(snapshot: RevisionSnapshot) -> dict[Address, object]:
+    """Return the input values of a snapshot's unread Terraform modules and resources, by address."""
+    all_inputs = (inputs for draft in snapshot.drafts.values() for inputs in draft.production.inputs)
+    return {inputs.address: inputs.values.value for inputs in all_inputs if inputs.address.format == TERRAFORM}
 
 
 def _unchecked_verdict(path: str, parts: Sequence[UnreadInput]) -> FileVerdict:
