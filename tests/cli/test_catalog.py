@@ -29,6 +29,7 @@ def test_the_catalog_of_checks_as_json(archlint: Run, known: Check) -> None:
     assert document["items"][0] == {
         "id": "ABC001",
         "name": "no-owner",
+        "core": [],
         "severity": "warning",
         "subject": "Service",
         "summary": "A service states no owner.",
