@@ -33,7 +33,7 @@ def similarity_key(finding: ReportedFinding) -> Hashable:
     fixes = [alternative.full_text for alternative in finding.alternatives]
     text = "\n".join([finding.full_message, *fixes, finding.hint, *refusals])
     text = text.replace(f"{finding.file}:{finding.place.line}", "")
-    return finding.selector, finding.severity, finding.cause, _without_subject(text, finding)
+    return finding.selector, finding.severity, finding.fails_at_most, finding.cause, _without_subject(text, finding)
 
 
 def kind_of_fix(finding: ReportedFinding) -> Hashable:

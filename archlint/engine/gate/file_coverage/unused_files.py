@@ -143,7 +143,7 @@ class UnusedFiles:
         if purpose := role or purpose_of(relative_path):
             is_unused = purpose in ("unused", "generated", "vendored")
             return FileVerdict(
-                shown_path(path), "unused" if is_unused else "other-environment", f"its role is {purpose}"
+                shown_path(path), "unused" if is_unused else "other-environment", f"it is classified as {purpose}"
             )
         label = read_path(relative_path).label
         if label is None or not self._is_other_environment(label, relative_path):
