@@ -89,7 +89,7 @@ _FIRST_LINE = re.compile(
     # Findings and headings
     rf".+:\d+:\d+: {_SEVERITY} (?:{_CODE}|not-shown-safe)|.+ {_CODE}\["
     r"|Read .+: [\d,]+ files?, |(?:For information|Missing information|File roles) \(|Other questions"
-    r"|Missing information:? \S"
+    r"|Missing information\.? [A-Z]"
     r"|No more questions|Questions may (?:follow once|be missing,) |The selected checks raise no "
     r"|Only less likely risks are left "
     # What a change suppresses, relaxes or edits

@@ -84,8 +84,8 @@ def _sentence(parts: Sequence[str], report: Report) -> str:
 
 
 def _label(report: Report) -> str:
-    # In the gate, "Not checked" names the changed files that make the verdict "Incomplete".
-    return "Not checked" if report.since is None else "Missing information"
+    # In the gate, a line that starts with "Not checked" names changed files, which make the verdict "Incomplete".
+    return "Not checked" if report.since is None else "Missing information. Not checked"
 
 
 def _unchecked_subjects(report: Report) -> list[str]:

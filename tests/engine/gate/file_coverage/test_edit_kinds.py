@@ -59,6 +59,7 @@ def test_harmless_variables(change):
 @pytest.mark.parametrize(
     "change",
     [
+        "SHARDING on off",
         "WORKER_CONCURRENCY 8 1", "FEATURE_MULTI_AZ true false", "REDIS_URL a b", "USE_REDIS true false", "PGHOST a b",
         "FOO 8 1", "FOO 1 0", "FOO 30s 1s", "FOO 2Gi 1Gi", "FOO a https://a.example.com", "FOO a orders.example.com",
         "FOO a orders:5432", "FOO a billing", "FOO a worker", "FOO memory b", "FOO a kafka", "FOO a -Xmx1g",
