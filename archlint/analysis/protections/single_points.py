@@ -318,11 +318,11 @@ BUFFER = Protection(
 )
 LATER_WORK = Protection(
     "Asynchronous processing",
-    "an upstream queue, `via: outbox` or `cdc`, or `async: true`",
+    "an upstream queue, `via: outbox`, `cdc` or `platform`, or `async: true`",
     "No request is blocked, and the work completes after recovery",
     ("LAW120", "LAW121"),
     (TOO_LATE, QUEUE_REJECTS, QUEUE_DROPS, MESSAGES_EXPIRE),
-    facts=("publishes.via=outbox", "publishes.via=cdc", "calls.async=true"),
+    facts=("publishes.via=outbox", "publishes.via=cdc", "publishes.via=platform", "calls.async=true"),
 )
 OPTIONAL_USE = Protection(
     "Optional dependency",

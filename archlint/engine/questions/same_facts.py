@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from archlint.analysis.load.consumers import consumer_concurrency, may_batch
 from archlint.analysis.technology import behaves
-from archlint.system.elements import Path, Service, System, stated
+from archlint.system.elements import Consume, Path, Service, System, stated
 
 _OF_CONSUMER = (("processing", "mean"), ("per_instance",))
 _OF_SERVICE = (("capacity", "service_time"), ("capacity", "per_replica"))
@@ -25,7 +26,7 @@ def first_spelling(system: System, path: Path) -> Path:
 def _first_spelling_in_service(service: Service, path: Path) -> Path:
     for consume in service.consumes:
         if path[: len(consume.path)] == consume.path and path[len(consume.path) :] in _OF_CONSUMER:
-            return (*consume.path, "processing", "mean")  # it also decides whether the lease is long enough
+            return _first_spelling_of_speed(consume)
     for send in (*service.calls, *service.publishes):
         if path[:-1] == send.path and path[-1] in ("rate", "share"):
             return (*send.path, "rate")
@@ -37,12 +38,19 @@ def _first_spelling_in_service(service: Service, path: Path) -> Path:
     return _first_spelling_of_capacity(service, path)
 
 
+def _first_spelling_of_speed(consume: Consume) -> Path:
+    """Return the path of the time per message if the rate follows from it, and otherwise that of the rate."""
+    if consumer_concurrency(consume) is None or may_batch(consume):
+        return (*consume.path, "per_instance")
+    return (*consume.path, "processing", "mean")  # it also decides whether the lease is long enough
+
+
 def _first_spelling_of_capacity(service: Service, path: Path) -> Path:
     """Return the first spelling of a service's own field. A worker for one topic has the speed of its consumer."""
     if path[2:] not in _OF_SERVICE:
         return path
     if len(service.consumes) == 1 and not service.entered_by and not service.incoming_calls:
-        return (*service.consumes[0].path, "processing", "mean")
+        return _first_spelling_of_speed(service.consumes[0])
     if stated(service.spec, "capacity.concurrency") is not None:
         return (*service.path, "capacity", "per_replica")
     return path
