@@ -76,10 +76,6 @@ class Production:
     """The programs that workloads run, in all formats. If a component has several, the first is used."""
     built_here: set[str] = field(default_factory=set)
     """The components whose program has its source in the repository."""
-    with_scheduler_code: set[str] = field(default_factory=set)
-    """The components whose source uses a library for scheduled tasks."""
-    state_stores: set[tuple[str, str]] = field(default_factory=set)
-    """The type and cloud name of each resource in which a Terraform backend keeps its state or locks."""
     monitoring: list[Monitoring[Resource]] = field(default_factory=list)
     """The alarms of each source that has any."""
     alarms: dict[str, Address] = field(default_factory=dict)
@@ -118,6 +114,10 @@ class Production:
     _mesh_rules: list[Object] = field(default_factory=list)
     _data_directories: list[DataDirectory] = field(default_factory=list)
     _assumed_names: set[str] = field(default_factory=set)
+    with_scheduler_code: set[str] = field(default_factory=set)
+    """The components whose source uses a library for scheduled tasks."""
+    state_stores: set[tuple[str, str]] = field(default_factory=set)
+    """The type and cloud name of each resource in which a Terraform backend keeps its state or locks."""
 
     def add(self, other: Production) -> None:
         """Merge in another `Production`'s objects, workloads, resources, moves, references and inputs."""
