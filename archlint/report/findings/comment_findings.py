@@ -12,7 +12,7 @@ from archlint.phrases import counted, listed, with_full_stop
 from archlint.report.findings.comment_text import Writer, bullets, code_of, cut, first_that_fit, size_of
 from archlint.report.findings.edits import name_of, sentence_of
 from archlint.report.findings.fix_choices import CHOOSE_ONE, choices_of, shared_advice
-from archlint.report.findings.folding import fold_repeats, subject_of
+from archlint.report.findings.folding import fold_repeats, subjects_by_place
 from archlint.report.findings.notes import calculation
 
 if TYPE_CHECKING:
@@ -120,12 +120,10 @@ class Findings:
     def _place(self, finding: ReportedFinding) -> str:
         return self._writer.place(finding.file, finding.place.line)
 
-    def _named_place(self, finding: ReportedFinding) -> str:
-        subject = subject_of(finding)
-        return f"{self._place(finding)} ({self._writer.text(subject)})" if subject else self._place(finding)
-
     def _named_places(self, findings: Sequence[ReportedFinding]) -> str:
-        return ", ".join(cut(_ROOM_FOR_PLACES, list(dict.fromkeys(map(self._named_place, findings)))))
+        subjects = subjects_by_place(findings, self._place)
+        places = [f"{place} ({self._writer.text(names)})" if names else place for place, names in subjects.items()]
+        return ", ".join(cut(_ROOM_FOR_PLACES, places))
 
     def _ways_to_accept(self, group: Fold) -> list[str]:
         """Return sentences on how to suppress the group's findings. Lines that need the same comment share one."""

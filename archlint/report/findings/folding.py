@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Container, Hashable, Iterable, Sequence
+from collections.abc import Callable, Container, Hashable, Iterable, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.grouping import cause_key, kind_of_fix, similarity_key
 from archlint.engine.reporting.causes import distinct_findings, is_source_line_cause, shared_value_cause
 from archlint.manifest.field_paths import item_of
 from archlint.manifest.models import EDGE_KEYS
+from archlint.phrases import first_few
 from archlint.records import dataclass, replace
 from archlint.report.findings.ranking import rank_findings, split_manifest_errors
 from archlint.report.style import visible
@@ -72,6 +73,16 @@ def named_place(finding: ReportedFinding) -> str:
     """Return the place of a finding with its subject, such as `shop.yaml:3:5 (api)`."""
     subject = subject_of(finding)
     return f"{place_of(finding)} ({subject})" if subject else place_of(finding)
+
+
+def subjects_by_place(
+    findings: Iterable[ReportedFinding], place: Callable[[ReportedFinding], str] = place_of
+) -> dict[str, str]:
+    """Return each place once with its subjects, such as `api, web` for a default that both use."""
+    subjects: dict[str, list[str]] = {}
+    for finding in findings:
+        subjects.setdefault(place(finding), []).append(subject_of(finding))
+    return {text: first_few(list(dict.fromkeys(filter(None, names))), PLACES_SHOWN) for text, names in subjects.items()}
 
 
 def fold_findings(findings: Iterable[ReportedFinding]) -> tuple[Fold, ...]:

@@ -13,10 +13,10 @@ from archlint.report.findings.folding import (
     advice_mark,
     changed_values,
     fold_repeats,
-    named_place,
     place_of,
     separate_repeats,
     subject_of,
+    subjects_by_place,
 )
 from archlint.report.style import paint, wrapped
 
@@ -91,7 +91,7 @@ def _repeats(findings: Sequence[ReportedFinding]) -> list[Fold]:
 
 def _places(findings: Sequence[ReportedFinding], shows_all: bool) -> str:
     """Return the places of the findings with their subjects. Above the limit, the rest are counted."""
-    places = list(dict.fromkeys(map(named_place, findings)))
+    places = [f"{place} ({names})" if names else place for place, names in subjects_by_place(findings).items()]
     if shows_all or len(places) <= MOST_PLACES:
         return ", ".join(places)
     return f"{', '.join(places[:MOST_PLACES])} and {len(places) - MOST_PLACES:,} more (`--format json` lists all)"

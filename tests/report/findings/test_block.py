@@ -18,6 +18,7 @@ from tests.support.analyses import system_of
 
 MANIFESTS = sorted((Path(__file__).parent / "screens").glob("*.archlint.yaml"))
 HEADER = re.compile(r"\S+:\d+:\d+: (error|warning|info) ")
+OTHER_PLACES = re.compile(r"  Also at .*(\n    .*)*")
 RESTART = Precaution("datastores.db.connections", "outage", "this needs a restart.", "")
 
 
@@ -88,8 +89,13 @@ def test_full_starts_with_the_same_finding_and_only_adds_lines(manifest):
     assert full[0][0] == default[0][0]
     by_header = {block[0]: block for block in full}
     for block in default:
+        # Each place of a repeated mistake has its own entry there.
+        places = OTHER_PLACES.search("\n".join(block))
         remaining = iter(by_header[block[0]])
-        assert all(line in remaining for line in block)
+        other_lines = places[0].splitlines() if places else []
+        assert all(line in remaining for line in block if line not in other_lines)
+        for place in re.findall(r"\S+:\d+:\d+", " ".join(other_lines)):
+            assert any(header.startswith(f"{place}: ") for header in by_header)
 
 
 @pytest.mark.parametrize("manifest", MANIFESTS, ids=lambda path: path.name)

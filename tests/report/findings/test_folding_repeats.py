@@ -49,7 +49,10 @@ def test_a_finding_that_is_not_whole_lists_its_repeats(make_finding, make_report
 
 
 def test_a_shortened_list_keeps_the_repeat_with_another_fix(make_finding, make_report):
-    similar = [make_finding(at=(line, 1, 2), causes=(("db",),), hint="Add a key.") for line in range(1, 21)]
+    similar = [
+        make_finding(at=(line, 1, 2), message=f"is sent {line} times", causes=(("db",),), hint="Add a key.")
+        for line in range(1, 21)
+    ]
     other = make_finding(at=(21, 1, 2), causes=(("db",),), hint="Add a lock.")
     text = render(make_report(*similar, other), "text", RenderOptions())
     assert re.findall(r"yaml:(\d+)", text) == ["1", "21", *"23456789"]

@@ -152,7 +152,10 @@ def questions(count):
 
 @pytest.mark.parametrize(("warnings", "is_asked"), [(20, True), (21, False)])
 def test_nothing_is_asked_above_twenty_errors_and_warnings(make_finding, make_report, warnings, is_asked):
-    findings = [make_finding(severity=WARNING, harm=3, at=(line, 1, 2)) for line in range(1, warnings + 1)]
+    lines = range(1, warnings + 1)
+    findings = [
+        make_finding(severity=WARNING, harm=3, at=(line, 1, 2), message=f"needs {line} slots") for line in lines
+    ]
     assert ("Missing information" in flat(text(make_report(*findings, questions=questions(3))))) == is_asked
 
 
@@ -169,7 +172,7 @@ def test_each_mistake_of_a_manifest_is_shown(make_finding, make_report):
 def test_many_warnings_get_one_line_for_each_check_and_take_none_from_an_error(make_finding, make_report):
     def findings(code, severity, count):
         given = {"code": code, "severity": severity, "harm": 3, "summary": "db is single"}
-        return [make_finding(file=f"{number:02}.yaml", **given) for number in range(count)]
+        return [make_finding(file=f"{number:02}.yaml", message=f"down {number}m", **given) for number in range(count)]
 
     report = make_report(*findings("AAA001", ERROR, 3), *findings("AAA002", WARNING, 40))
     assert [line for line in text(report) if line.startswith("  0")] == [
@@ -181,7 +184,9 @@ def test_many_warnings_get_one_line_for_each_check_and_take_none_from_an_error(m
 
 def test_the_gate_says_how_to_accept_each_finding_that_is_not_whole(make_finding, make_report):
     findings = [
-        make_finding(at=(line, 1, 2), summary="db is single", waiver_advice=(f"Accept line {line}.",))
+        make_finding(
+            at=(line, 1, 2), message=f"down {line}m", summary="db is single", waiver_advice=(f"Accept line {line}.",)
+        )
         for line in range(1, 31)
     ]
     lines = text(make_report(*findings[:2], since=Since("main")))
