@@ -94,7 +94,7 @@ class BuiltImage:
 def products_named(names: Names) -> list[str]:
     """Return the names of the known products that a workload or its image is named after."""
     path = _split_image(names.image)[0].lower()
-    workload = re.sub(r"[-_.]?\d+$", "", names.workload.lower())
+    workload = re.sub(r"(?:[-_.]|(?<!\d))\d+$", "", names.workload.lower())
     products = [path.rpartition("/")[2]] if of_image(path) or is_for_operators("", path) else []
     if of_slug(workload) or is_for_operators(workload):
         products.append(_stem(workload))

@@ -11,7 +11,7 @@ from archlint.production.parts import Fields, Items, Origin, Part, SourceError, 
 
 _KEEP_KEYS = ("jsonencode", "yamlencode", "merge", "concat", "tomap", "tolist", "toset")
 """Functions whose result has the keys and values of their arguments."""
-_INDENTED_LINES = re.compile(r"([ \t]*+).*+(?:\n(?:\1[ \t].*+|[ \t]*+$))*+", re.MULTILINE)
+_LINE = re.compile(r"^(?P<indent>[ \t]*)(?P<code>.*)", re.MULTILINE)
 
 
 def hcl_document(file: SourceFile) -> Part:
@@ -97,6 +97,15 @@ def _text_of(expression: syntax.Expression, origin: Origin) -> str:
 
 def _part(value: object, key: Origin) -> Part:
     """Return a part whose value spans the line of its key, and the lines that are indented below it."""
-    text = key.file.text
-    lines = _INDENTED_LINES.match(text, text.rfind("\n", 0, key.start) + 1)
-    return Part(key.file, value, (key.start, key.end), (key.start, lines.end() if lines else key.end))
+    return Part(key.file, value, (key.start, key.end), (key.start, _end_of_indented_lines(key.file.text, key.start)))
+
+
+def _end_of_indented_lines(text: str, start: int) -> int:
+    lines = _LINE.finditer(text, text.rfind("\n", 0, start) + 1)
+    first = next(lines)
+    end = first.end()
+    for line in lines:
+        if line["code"] and len(line["indent"]) <= len(first["indent"]):
+            break
+        end = line.end()
+    return end

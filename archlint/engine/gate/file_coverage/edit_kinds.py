@@ -69,7 +69,7 @@ class EditKinds:
     def _may_select(self, steps: list[str]) -> bool:
         """Return whether the label at this path is part of a selector, or something may select by it."""
         *parents, label = steps
-        prefix, name = re.split(r"[/:]|\.(?!.*[/:.])", f"/{label}")[-2:]
+        prefix, name = re.split("[/:.]", f"/{label}")[-2:]
         words = words_of_name(name)
         if prefix:  # a prefix shows which controller reads it
             is_for_others = word_set("label that describes").isdisjoint(words)
