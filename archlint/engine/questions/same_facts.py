@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from archlint.analysis.load.consumers import consumer_concurrency, may_batch
+from archlint.analysis.load.consumers import consumer_concurrency
 from archlint.analysis.technology import behaves
 from archlint.system.elements import Consume, Path, Service, System, stated
 
@@ -39,9 +39,10 @@ def _first_spelling_in_service(service: Service, path: Path) -> Path:
 
 
 def _first_spelling_of_speed(consume: Consume) -> Path:
-    """Return the path of the time per message if the rate follows from it, and otherwise that of the rate."""
-    if consumer_concurrency(consume) is None or may_batch(consume):
-        return (*consume.path, "per_instance")
+    """Return the path of the time per message if the rate follows from it, and otherwise one that favours neither."""
+    if consumer_concurrency(consume) is None:
+        # Only the rate shows a backlog, and only the time an expired lease, so the likelier risk picks the question.
+        return (*consume.path, "processing")
     return (*consume.path, "processing", "mean")  # it also decides whether the lease is long enough
 
 

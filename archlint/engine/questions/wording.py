@@ -11,7 +11,6 @@ from archlint.engine.findings.priority import priority
 from archlint.engine.findings.results import Question
 from archlint.engine.questions.example_values import example_at
 from archlint.engine.questions.examples import answer_line
-from archlint.engine.questions.same_facts import first_spelling
 from archlint.knowledge.questions import DEFAULT_WORK, FieldQuestion
 from archlint.manifest.field_paths import format_route, item_name
 from archlint.manifest.models import SECTIONS
@@ -58,6 +57,8 @@ def question_at(
     system: System, path: Path, words: FieldQuestion, reach: int, codes: Iterable[str] = (), count: int = 1
 ) -> Question:
     """Return the question for the field at `path`, with the names of its component and target in the wording."""
+    from archlint.engine.questions.same_facts import first_spelling  # most changes raise no question
+
     document = system.document
     name = _name_in_words(system, path)
     target = target_in_words(system, path)

@@ -15,7 +15,6 @@ from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.plugin import INFO
 from archlint.records import dataclass
 from archlint.report.findings.block import block, unproven_lines
-from archlint.report.findings.core_risks import worst_core_risks
 from archlint.report.findings.excerpt import Sources
 from archlint.report.findings.fix_choices import choices_of
 from archlint.report.findings.folding import merge_similar, one_fix_resolves, separate_repeats
@@ -180,7 +179,12 @@ def _listed_information(
     information: Sequence[ReportedFinding], report: Report, *, has_urgent: bool
 ) -> list[ReportedFinding]:
     """Return the `info` findings that get a line. The verdict counts the others."""
-    listed = worst_core_risks(information) if has_urgent else [finding for finding in information if finding.harm]
+    if has_urgent:
+        from archlint.report.findings.core_risks import worst_core_risks
+
+        listed = worst_core_risks(information)
+    else:
+        listed = [finding for finding in information if finding.harm]
     # An unknown technology disables its limits and defaults, so it is listed if there is a manifest to correct.
     if not report.drafted:
         listed += [finding for finding in information if finding.code == UNKNOWN_TECHNOLOGY]

@@ -136,7 +136,7 @@ THRESHOLDS = [
     ),  # (0.19 - 0.1) / 0.9
     (_topic("kafka", REPLICATED), "'packer' needs more than 1ms per message", "Above 1ms"),  # 5 / 5,000
     (_topic("kafka", REPLICATED), "one key exceeds 10MB/s in throughput", "Above 1ms"),
-    (_topic("kafka", REPLICATED, "batch: 100"), "handles under 1,000/s", "Below 1,000/s"),
+    (_topic("kafka", REPLICATED, "batch: 100"), "handles under 1,000/s", "Above 1ms"),
     (_topic("sqs", ""), "handles under 500/s", "Below 500/s"),
 ]
 

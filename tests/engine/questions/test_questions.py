@@ -139,7 +139,7 @@ CASES = [
     (queue(), "consumes[bus/a].dedupe", "none", "processes a redelivered message twice"),
     (mailing("{technology: ses}"), "mail.duplicates", "harmful", "nothing detects a duplicate write"),
     (queue(", dedupe: none", broker="our-own"), "topics.a.delivery", "at-least-once", "twice"),
-    (queue(), "consumes[bus/a].processing.mean", "1m", "Above 30s"),
+    (queue(sent="rate: 1/s"), "consumes[bus/a].processing.mean", "1m", "Above 30s"),
     (queue(worker=", technology: celery", broker="redis"), "consumes[bus/a].retry_delay", "2h", "Above 1h"),
     (system(more=JOB), "sync.duration_max", "2h", "Above 1m, the next run starts"),
     (system(more=JOB.replace("write}", "write, idempotency: none}")), "sync.replicas", "2", "twice per run"),
@@ -333,9 +333,11 @@ def test_no_answer_is_tried_for_checks_that_do_not_run():
 def test_beyond_the_work_of_a_run_only_what_checks_missed_is_asked(monkeypatch):
     monkeypatch.setattr("archlint.engine.questions.ranking.FOR_QUESTIONS", MIN_TRIAL_COST)
     asked = questions(writing())
-    assert [one.path for one in asked if one.at_stake] == ["flows.buy.retries", "services.web.singleton"]  # one each
+    # Usual, occasional and rare answers get one trial each.
+    tried = ["flows.buy.retries", "services.web.calls[db].retries.attempts", "services.web.singleton"]
+    assert [one.path for one in asked if one.at_stake] == tried
     assert [one.path for one in asked[1:] if not one.is_general] == ["datastores.db.zones"]
-    assert "services.web.calls[db].retries.attempts" in [one.path for one in asked]
+    assert "datastores.db.capacity.writes" in [one.path for one in asked]
 
 
 TABLES = """\

@@ -44,3 +44,19 @@ def test_the_speed_of_each_consumer_is_a_fact_of_its_own():
     text = text.replace("topics: {", "topics: {paid: {partitions: 2}, ").replace("{consumes", "{replicas: 2, consumes")
     speeds = [one.path for one in lint(text, select=None).questions if one.path.endswith((".mean", ".per_instance"))]
     assert {path.partition("]")[0].partition("/")[2] for path in speeds if "consumes" in path} == {"booked", "paid"}
+
+
+@pytest.mark.parametrize(("broker", "field"), [("kafka", "processing.mean"), ("sqs", "per_instance")])
+def test_the_one_question_on_speed_decides_the_backlog(broker, field):
+    text = f"""\
+archlint: 1
+system: {{name: shop}}
+services: {{packer: {{replicas: 4, consumes: [{{from: bus/jobs}}]}}}}
+brokers: {{bus: {{technology: {broker}, topics: {{jobs: {{load: 5000/s, partitions: 4}}}}}}}}
+"""
+    speeds = (".processing.mean", ".per_instance")
+    (asked,) = (question for question in first_questions(lint(text, select=None)) if question.path.endswith(speeds))
+    assert asked.path.endswith(field)
+    slow = {"kafka": "processing: {mean: 10ms}", "sqs": "per_instance: 100/s"}[broker]  # 4 x 100/s is below 5,000/s
+    answered = lint(text.replace("bus/jobs", f"bus/jobs, {slow}"), select=("LAW133",))
+    assert [finding.code for finding in answered.findings] == ["LAW133"]
