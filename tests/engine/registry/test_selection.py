@@ -160,7 +160,7 @@ def test_core_selects_the_checks_and_rules_that_declare_it(layer: Layer, expecte
         replace(made("ACM002", "partial"), rules={"loss": "", "style": ""}, core=("loss",)),
         made("COR001", "similar-prefix"),
     )
-    running = selected(Registry(checks), [layer])
+    running = selected(Registry(checks, (), (), {check.code: check for check in checks}), [layer])
     rules = ((check, rule) for check in running for rule in check.rules or ("",))
     names = {f"{check.code}/{rule}".rstrip("/") for check, rule in rules if is_selected(check, [layer], rule)}
     assert names == expected

@@ -58,7 +58,7 @@ def unchecked_citations(broken: Sequence[DescribedSystem], context: GateContext[
     for manifest in broken:
         if changes_cited_code(context.revision, [manifest.source], context.request):
             unread = _why_unread(manifest)
-            reason = f"the change may edit code that it cites, but {unread.reason}"
+            reason = f"the change may edit code that it relies on, but {unread.reason}"
             yield FileVerdict(manifest.file, "not-judged", reason, unread.advice)
 
 

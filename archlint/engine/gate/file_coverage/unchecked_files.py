@@ -59,7 +59,7 @@ def _formerly_live(compared: EnvironmentResult) -> set[str]:
 def _without_base_system(compared: EnvironmentResult) -> Iterator[FileVerdict]:
     """Yield a verdict for each repaired manifest whose base version could not be corrected, and so gave no system."""
     for name in repaired_without_system(compared.base, compared.head):
-        yield FileVerdict(name, "not-judged", "the base version has errors", _REPAIR_ADVICE)
+        yield FileVerdict(name, "not-judged", "its previous version has errors", _REPAIR_ADVICE)
 
 
 def moved_submodule_verdict(path: str) -> FileVerdict:
@@ -71,7 +71,7 @@ def _first_files(report: Report) -> Iterator[FileVerdict]:
     """Yield a verdict for each file whose warnings or errors pass only because there is no base version."""
     passed = (finding for finding in report.findings if finding.suppressed and finding.suppressed.by == "new-since")
     for file in sorted({finding.file for finding in passed if finding.severity >= WARNING}):
-        reason = "it has findings but no base version to compare with"
+        reason = "it has findings but no earlier version to compare with"
         yield FileVerdict(file, "not-judged", reason, _FIRST_COMMIT_ADVICE, has_old_state=False)
 
 

@@ -581,7 +581,7 @@ def test_the_comment_reads_like_a_plan(archlint):
     assert blocks[:4] == [
         "### archlint: passed, no new findings",
         "1 service and 2 calls added, 1 SLO lowered.",
-        "**Needs review**",
+        "**Notable edits**",
         "- Lowered: `slo.availability` on flow 'buy' changes from 99.5% to 99% (`archlint.yaml:4`).",
     ]
     assert blocks[blocks.index("**Edits**") + 1].splitlines() == [
