@@ -38,7 +38,7 @@ def command(words: tuple[str, ...], rules: tuple[str, ...], format: str, output:
       "disk full", SEV1       a problem: what to do first
       an error message        matching problems, limits and checks
       ignore, waiver          how to suppress a finding (see also `baseline`)
-      codes                   what LAW, OPS and the other prefixes mean
+      codes                   what CORE, LAW and the other selectors mean
       assistant               a guide for coding assistants
     """
     from archlint.cli.checks import known_checks

@@ -283,3 +283,7 @@ def test_a_technology_tells_what_it_runs_and_how_it_behaves(archlint: Run) -> No
 @pytest.mark.parametrize("topic", ["", "/", "kafka/", "../kafka", "KAFKA/NONE"])
 def test_what_is_nearly_a_topic_is_none(archlint: Run, topic: str) -> None:
     assert archlint("explain", topic).code == exit_codes.USAGE
+
+
+def test_the_selector_core_leads_to_the_guide_on_codes(archlint: Run) -> None:
+    assert explained(archlint, "CORE") == explained(archlint, "codes")

@@ -13,7 +13,7 @@ _OTHER_NAMES = {
     "manifest": ("language", "fields", "syntax", "schema of a manifest", "archlint.yaml", "quantities", "units"),
     "recipes": ("recipe", "examples", "how do i say"),
     "assistant": ("assistants", "agent", "agents", "agents.md", "skill", "guide"),
-    "codes": ("prefixes", "law", "prm", "lim", "ops", "kub", "chg", "pat", "sys", "dec", "prf", "man"),
+    "codes": ("prefixes", "core", "law", "prm", "lim", "ops", "kub", "chg", "pat", "sys", "dec", "prf", "man"),
 }
 _RECIPE = re.compile(r"^## (?P<title>[^\n]+)\n\n<!-- (?P<names>[^\n]+) -->\n", re.MULTILINE)
 """The comment has the name of a recipe, then other words for it."""
