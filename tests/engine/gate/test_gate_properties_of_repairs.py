@@ -17,8 +17,12 @@ pytestmark = pytest.mark.usefixtures("repository")
 SEEDS = range(3)
 OBJECTIVES = ("", "99.9%")
 NEXT_FILE = "--- # "
-NEXT_STEPS = {"strategy": {"LIM190"}, "zones": {"CHG001"}}
-"""Real effects on the same component: a rolling deploy needs a readiness probe, and ZRS replaces a storage account."""
+NEXT_STEPS = {
+    "strategy": {"LIM190"},  # a rolling deploy needs a readiness probe
+    "zones": {"CHG001"},  # ZRS replaces a storage account
+    "google_redis_instance standby": {"CHG001"},  # the provider replaces the instance to change its tier
+}
+"""Real effects on the same component, by the kind of safeguard, or by the resource type and that kind."""
 
 
 def heading(objective: str) -> str:
@@ -63,6 +67,8 @@ REPAIRS = [(name, seed, guard) for name in STACKS for seed in SEEDS for guard in
 @pytest.mark.parametrize(("name", "seed", "safeguard"), REPAIRS)
 def test_one_added_safeguard_passes(gate, name, seed, safeguard, objective):
     component, _, kind = safeguard.partition("-")
+    if f'"google_redis_instance" "{component}"' in "".join(STACKS[name].values()):
+        kind = f"google_redis_instance {kind}"
     for finding in run_gate(gate, *before_and_after(name, seed, safeguard), objective):
         assert finding["component"] == component
         assert finding["code"] in NEXT_STEPS.get(kind, ())
