@@ -91,10 +91,15 @@ class BuiltImage:
     has_own_code: bool = False
 
 
+def without_number(name: str) -> str:
+    """Return a name in lower case and without a trailing number, such as `redis` for `Redis-1`."""
+    return re.sub(r"(?:[-_.]|(?<!\d))\d+$", "", name.lower())
+
+
 def products_named(names: Names) -> list[str]:
     """Return the names of the known products that a workload or its image is named after."""
     path = _split_image(names.image)[0].lower()
-    workload = re.sub(r"(?:[-_.]|(?<!\d))\d+$", "", names.workload.lower())
+    workload = without_number(names.workload)
     products = [path.rpartition("/")[2]] if of_image(path) or is_for_operators("", path) else []
     if of_slug(workload) or is_for_operators(workload):
         products.append(_stem(workload))

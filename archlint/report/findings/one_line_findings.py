@@ -6,6 +6,7 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
+from archlint.phrases import first_few
 from archlint.plugin import INFO, Severity
 from archlint.report.findings.folding import (
     MOST_PLACES,
@@ -94,7 +95,7 @@ def _places(findings: Sequence[ReportedFinding], shows_all: bool) -> str:
     places = [f"{place} ({names})" if names else place for place, names in subjects_by_place(findings).items()]
     if shows_all or len(places) <= MOST_PLACES:
         return ", ".join(places)
-    return f"{', '.join(places[:MOST_PLACES])} and {len(places) - MOST_PLACES:,} more (`--format json` lists all)"
+    return f"{first_few(places, MOST_PLACES)} (`--format json` lists all)"
 
 
 def _needs_extra_ignores(findings: Sequence[ReportedFinding]) -> bool:

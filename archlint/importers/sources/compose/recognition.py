@@ -15,6 +15,7 @@ from archlint.importers.drafting.technologies import (
     names_a_pooler,
     of_image,
     of_slug,
+    without_number,
 )
 from archlint.importers.sources.compose.interpolation import UNKNOWN
 from archlint.importers.sources.compose.service import Service
@@ -194,8 +195,7 @@ def _technology_by_health_check(service: Service) -> tuple[KnownTechnology, Orig
 
 def _technology_by_name(service: Service) -> tuple[KnownTechnology, Origin] | None:
     """Return the store or broker technology that the service is named after, unless its image contradicts that."""
-    # Drop a trailing number, as in `redis-1`.
-    name = re.sub(r"(?:[-_.]|(?<!\d))\d+$", "", service.names.workload.lower())
+    name = without_number(service.names.workload)
     technology = of_slug(name)
     if technology is None or technology.section not in HOLDS_DATA or is_namesake(name, service.container_ports()):
         return None
