@@ -151,8 +151,8 @@ def balancer_repeats_writes(network: Component, analyses: Analyses) -> Iterator[
     At 3 AM: the same user request appears in the logs of several instances, one timeout apart. Disable retries on the
     load balancer, then search for duplicates.
 
-    How to fix: configure the load balancer to retry only when the connection can't be established. A reset, 502
-    or 504 can come after the write is applied, so it must not retry those. Or add an idempotency key to the write.
+    How to fix: add an idempotency key to the write. Or configure the load balancer to retry only when the connection
+    can't be established. A reset, 502 or 504 can come after the write is applied, so it must not retry those.
     nginx has no such retry condition, so use the key or `proxy_next_upstream off`.
 
     When it is wrong: all of these writes are POST requests, which this load balancer doesn't retry.
@@ -242,7 +242,7 @@ def _repeated_write_remedy(balancer: Balancer, write: Call) -> Remedy:
     )
     if not behaves(network, "retries-lost-connections"):
         limit_retries = "Retry only when the connection can't be established (" + setting("retries.on: [connect]") + ")"
-        return either(limit_retries, use_key)
+        return either(use_key, limit_retries)
     disable = disable_proxy_retries(setting("retries: none"))
     if balancer.repeats_writes:
         disable += ". If all writes use POST or PATCH, removing `non_idempotent` is enough"
