@@ -10,8 +10,10 @@ from random import Random
 import pytest
 
 from archlint.engine import exit_codes
+from archlint.engine.gate.attribution import causes
 from archlint.manifest.text.reader import read
 from tests.support.edge_values import edge_changes, edge_manifests, is_valid
+from tests.support.fixture_cases import parts_of
 from tests.support.gate.repository import commit, write
 
 pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
@@ -48,10 +50,6 @@ def manifest_names():
         yield pytest.param(file.relative_to(FIXTURES).as_posix(), marks=marks)
 
 
-def document_of(name):
-    return read((FIXTURES / name).read_bytes(), FILE).data
-
-
 def as_files(document):
     return {FILE: json.dumps(document, default=str, indent=1)}
 
@@ -65,14 +63,19 @@ def assert_no_failure(archlint, command, document):
 
 @pytest.mark.tier("ci", one_in=150)
 @pytest.mark.parametrize("name", list(manifest_names()))
-def test_edge_values_fail_no_command(archlint, pytestconfig, name):
-    document = document_of(name)
+def test_edge_values_fail_no_command(archlint, monkeypatch, pytestconfig, name):
+    # A variant has dozens of edits. Seven cases in eight roll back only those near a finding, and the first three.
+    if Random(f"{pytestconfig.option.seed} {name} rollbacks").randrange(8):
+        monkeypatch.setattr(causes, "_MAX_TRIED", 3)
+    manifest, files, base_files = parts_of(FIXTURES / name)
+    document = read(manifest.encode(), FILE).data
     if not isinstance(document, dict) or not is_valid(document):
         pytest.skip("the fixture shows an error in a manifest")
     random = Random(f"{pytestconfig.option.seed} {name}")
     variants = list(edge_manifests(document, random))
     components = [name for section in ("services", "datastores", "caches") for name in document.get(section) or ()]
-    commit(as_files(document))
+    commit(files | as_files(document) | base_files)
+    write(files)
     for variant in variants:
         assert_no_failure(archlint, "check --format full", variant)
     for command in COMMANDS:

@@ -13,9 +13,9 @@ from typing import NamedTuple
 
 import pytest
 
-from archlint.engine.questions.ranking import Questions
 from tests.support.gate.environments import BASE, HOOK
 from tests.support.gate.repository import commit, write
+from tests.support.gate.running import without_questions
 from tests.support.gate.shop import CHART
 
 pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
@@ -246,13 +246,13 @@ def comparable_result(report: dict) -> dict:
 
 
 @pytest.fixture
-def result_in(archlint, tmp_path, monkeypatch):
+def result_in(archlint, tmp_path):
     """Return a function that runs the gate, and gives its result with a placeholder for the environment's name."""
-    monkeypatch.setattr(Questions, "_all", lambda self: ())  # an audit's questions are slow, and aren't compared
 
     def run(environment: str) -> dict:
         report_file = tmp_path / "report.json"
-        output = archlint(*HOOK, "--allow-new-ignores", "--output", f"json={report_file}")
+        with without_questions():  # they aren't compared
+            output = archlint(*HOOK, "--allow-new-ignores", "--output", f"json={report_file}")
         text = report_file.read_text(encoding="utf-8").replace(environment, "ENVIRONMENT")
         return {"verdict": VERDICT.findall(output.out), "exit code": output.code, **comparable_result(json.loads(text))}
 

@@ -2,8 +2,9 @@
 
 import pytest
 
-from tests.support.gate.cited_code import report_of, start
+from tests.support.gate.cited_code import start
 from tests.support.gate.repository import edit, write
+from tests.support.gate.running import report_of
 
 pytestmark = [pytest.mark.usefixtures("repository"), pytest.mark.tier("ci")]
 

@@ -7,7 +7,7 @@ import re
 from pathlib import Path
 
 from tests.support.gate.repository import commit, edit
-from tests.support.gate.running import GATE
+from tests.support.gate.running import report_of
 
 PAY = """\
 import stripe
@@ -81,12 +81,6 @@ def paste(lines: list[str], manifest: str = "archlint.yaml") -> None:
     assert lines
     with Path(manifest).open("a", encoding="utf-8") as file:
         file.writelines(f"{line}\n" for line in lines)
-
-
-def report_of(archlint, *options: str) -> dict:
-    result = archlint(*GATE, *options)
-    assert result.out, result.err
-    return json.loads(result.out)
 
 
 def outcome(archlint, *options: str) -> set[str]:

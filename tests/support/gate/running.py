@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Iterator
+from contextlib import contextmanager, nullcontext
 
 import pytest
 
@@ -13,25 +15,42 @@ GATE = ("check", "--new-since", "HEAD", "--fail-on", "warning", "--format", "jso
 FILES = ("--from", "auto", ".", "--objective", "99.9%")
 
 
+@contextmanager
+def without_questions() -> Iterator[None]:
+    """Leave the questions out of JSON reports. They take a quarter of the gate's time."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(Questions, "_all", lambda self: ())
+        yield
+
+
+def run_gate(archlint, *options: str, questions: bool = False) -> tuple[int, dict]:
+    """Return the gate's exit code and report. Tests of secrets, caches or identical output must ask for questions."""
+    with nullcontext() if questions else without_questions():
+        result = archlint(*GATE, *options)
+    assert result.out, result.err
+    report = json.loads(result.out)
+    if not questions:
+        del report["questions"]
+    return result.code, report
+
+
+def report_of(archlint, *options: str) -> dict:
+    """Return the gate's report without questions, whatever its verdict."""
+    return run_gate(archlint, *options)[1]
+
+
+def blocking_findings(report: dict) -> list[dict]:
+    return [finding for finding in report["findings"] if finding["severity"] != "info" and not finding["suppressed"]]
+
+
 @pytest.fixture
 def gate(archlint):
-    """Return a function that gives the blocking findings, and keeps the report as `gate.report`.
-
-    Questions take a quarter of the time, so they are left out. Tests of secrets, caches or identical output must pass
-    `questions=True`.
-    """
+    """Return a function that gives the blocking findings, and keeps the report as `gate.report`."""
 
     def run(*options: str, questions: bool = False) -> list[dict]:
-        with pytest.MonkeyPatch.context() as patch:
-            if not questions:
-                patch.setattr(Questions, "_all", lambda self: ())
-            result = archlint(*GATE, *options)
-        assert result.out, result.err
-        run.report = json.loads(result.out)
-        if not questions:
-            del run.report["questions"]
-        found = [own for own in run.report["findings"] if own["severity"] != "info" and not own["suppressed"]]
-        assert result.code == (1 if found else 0), result.err
+        exit_code, run.report = run_gate(archlint, *options, questions=questions)
+        found = blocking_findings(run.report)
+        assert exit_code == (1 if found else 0)
         return found
 
     return run

@@ -5,8 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.gate.cited_code import PAY, outcome, report_of, start
+from tests.support.gate.cited_code import PAY, outcome, start
 from tests.support.gate.repository import commit, edit, git, write
+from tests.support.gate.running import report_of
 from tests.support.retry_programs import PROGRAMS, cases, detect
 
 pytestmark = [pytest.mark.usefixtures("repository"), pytest.mark.tier("ci")]

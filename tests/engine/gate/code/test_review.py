@@ -17,12 +17,12 @@ from tests.support.gate.cited_code import (
     origin_lines_in,
     outcome,
     paste,
-    report_of,
     shift,
     stale,
     start,
 )
 from tests.support.gate.repository import commit, edit, git, write
+from tests.support.gate.running import report_of
 
 pytestmark = [pytest.mark.usefixtures("repository"), pytest.mark.tier("ci")]
 

@@ -4,8 +4,9 @@ import re
 
 import pytest
 
-from tests.support.gate.cited_code import BLOCKED, MANIFEST, outcome, report_of, start
+from tests.support.gate.cited_code import BLOCKED, MANIFEST, outcome, start
 from tests.support.gate.repository import commit, edit, write
+from tests.support.gate.running import report_of
 
 pytestmark = [pytest.mark.usefixtures("repository"), pytest.mark.tier("ci")]
 

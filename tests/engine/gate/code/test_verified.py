@@ -11,8 +11,9 @@ from pathlib import Path
 import pytest
 
 from archlint.source_code.tracing import control_flow
-from tests.support.gate.cited_code import BLOCKED, MANIFEST, origin_lines_in, outcome, paste, report_of, stale
+from tests.support.gate.cited_code import BLOCKED, MANIFEST, origin_lines_in, outcome, paste, stale
 from tests.support.gate.repository import commit, edit, git, write
+from tests.support.gate.running import report_of
 
 pytestmark = [pytest.mark.usefixtures("repository"), pytest.mark.tier("ci")]
 

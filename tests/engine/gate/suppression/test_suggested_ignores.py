@@ -11,10 +11,9 @@ import pytest
 import yaml
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-from archlint.testing import _NEXT_FILE
-from tests.support.fixture_cases import all_cases
+from tests.support.fixture_cases import all_cases, parts_of
 from tests.support.gate.repository import commit, edit, write
-from tests.support.gate.running import FILES, GATE, codes
+from tests.support.gate.running import FILES, GATE, blocking_findings, codes, report_of
 from tests.support.gate.shop import SOUND
 from tests.support.gate.suppressions import ALLOW, MANIFEST, hints, paste
 
@@ -29,11 +28,10 @@ RISKY = [case for case in all_cases() if case.fires and case.code not in NOT_IGN
 
 def revisions_of(case) -> tuple[dict[str, str], dict[str, str]]:
     """Return the base and head files of a change that adds the risk of a fixture."""
-    manifest, *rest = (part and part.decode() for part in _NEXT_FILE.split(case.manifest.read_bytes()))
-    files = list(zip(rest[::3], rest[1::3], rest[2::3], strict=True))
-    head = {MANIFEST: manifest} | {name: text for name, is_base, text in files if not is_base}
-    if base := {name: text for name, is_base, text in files if is_base}:
-        return head | base, head
+    manifest, files, base_files = parts_of(case.manifest)
+    head = {MANIFEST: manifest} | files
+    if base_files:
+        return head | base_files, head
     name = yaml.safe_load(manifest)["system"]["name"]
     return {MANIFEST: manifest if files else f"archlint: 1\nsystem: {{name: {name}}}\n"}, head
 
@@ -41,22 +39,7 @@ def revisions_of(case) -> tuple[dict[str, str], dict[str, str]]:
 @pytest.fixture
 def stops(archlint):
     """Gives the findings that stop the change. Some fixtures have no verdict, or a broken file."""
-
-    def run(*options: str) -> list[dict]:
-        findings = json.loads(archlint(*GATE, ALLOW, *options).out)["findings"]
-        return [finding for finding in findings if finding["severity"] != "info" and not finding["suppressed"]]
-
-    return run
-
-
-@pytest.mark.tier("ci", one_in=16)
-@pytest.mark.parametrize("case", RISKY, ids=str)
-def test_the_printed_ignores_accept_each_risk(stops, case):
-    base, head = revisions_of(case)
-    commit(base)
-    write(head)
-    paste(stops("--today", str(case.today)))
-    assert set(codes(stops("--today", str(case.today)))) <= NOT_IGNORABLE
+    return lambda *options: blocking_findings(report_of(archlint, ALLOW, *options))
 
 
 def assert_shows_what_it_ignores(archlint, *options: str) -> None:
@@ -68,11 +51,14 @@ def assert_shows_what_it_ignores(archlint, *options: str) -> None:
 
 @pytest.mark.tier("ci", one_in=16)
 @pytest.mark.parametrize("case", RISKY, ids=str)
-def test_each_printed_ignore_is_for_a_shown_finding(archlint, case):
+def test_the_printed_ignores_are_for_shown_findings_and_accept_each_risk(archlint, stops, case):
     base, head = revisions_of(case)
     commit(base)
     write(head)
-    assert_shows_what_it_ignores(archlint, "--today", str(case.today))
+    today = ("--today", str(case.today))
+    assert_shows_what_it_ignores(archlint, *today)
+    paste(stops(*today))
+    assert set(codes(stops(*today))) <= NOT_IGNORABLE
 
 
 def test_a_hidden_finding_that_needs_an_ignore_is_named(archlint, stops):
