@@ -1,12 +1,20 @@
 # Every target works on a fresh clone with nothing but Python (3.11 or later), pip and make:
 # what a target needs is installed into .venv first.
-PYTHON ?= python3
+# The distribution's Python comes first: it is optimised with profiles. With pyenv's, the tests take a sixth longer.
+PYTHONS := /usr/bin/python3 python3 python3.14 python3.13 python3.12 python3.11
+IS_USABLE := import sys, venv, importlib.util as u; \
+	sys.exit(sys.version_info < (3, 11) or not (u.find_spec("ensurepip") or u.find_spec("pip")))
+PYTHON ?= $(firstword $(shell for python in $(PYTHONS); do $$python -c '$(IS_USABLE)' 2>/dev/null && echo $$python && break; done) python3)
 VENV := .venv
 BIN := $(VENV)/bin
 PIP := $(BIN)/python -m pip --quiet --disable-pip-version-check
 SEED ?= 0
+SHARD ?= 1/1
 TIERS := test
-PYTEST := $(BIN)/python -m pytest -n 2 --dist loadfile --no-loadscope-reorder --durations 10 --seed "$(SEED)"
+PYTEST := $(BIN)/python -m pytest -n 2 --dist loadfile --no-loadscope-reorder --durations 10 --seed "$(SEED)" --shard "$(SHARD)"
+# Shards share out the tests. The first one lints too.
+LINT_ONCE := $(if $(filter 1/%,$(SHARD)),lint)
+DURATIONS = --durations-file=build/durations/$@-$(subst /,-of-,$(SHARD)).tsv
 REAL := tests/real tests/report/html/test_page_in_browser.py
 NOT_REAL := $(addprefix --ignore ,$(REAL))
 DEMO := fixtures/systems/opentelemetry-demo.archlint.yaml
@@ -16,7 +24,7 @@ unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: help demo test test-quick test-long test-ci test-real test-coverage test-all style lint schemas budget docs release bench lab clean
+.PHONY: help demo test test-quick test-long test-ci test-real test-beside test-coverage test-all style lint schemas budget docs release bench lab clean
 
 help: ## show the targets
 	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  \1\t\2/p' Makefile | expand -t 14
@@ -34,7 +42,7 @@ demo: $(VENV)/.run ## check a manifest, a repository and a real system, explain 
 test: style test-quick ## run ruff, all check fixtures and the quick tests; TIERS="test ci" adds the long tests
 
 test-quick: $(VENV)/.dev ## run the same tests without ruff
-	$(PYTEST) $(addprefix --tier ,$(TIERS)) $(NOT_REAL)
+	$(PYTEST) $(addprefix --tier ,$(TIERS)) $(NOT_REAL) $(DURATIONS)
 
 test-long: $(VENV)/.dev ## run CI's long tests, except those that need real programs; SEED=7 samples different sweep cases
 	$(PYTEST) --tier ci $(NOT_REAL)
@@ -43,7 +51,10 @@ test-ci: ## run the quick and long tests together
 	$(MAKE) test-quick TIERS="test ci"
 
 test-real: $(VENV)/.browser ## run CI's tests that need a database, promtool, Chromium or yaml-language-server; lists any skipped
-	$(PYTEST) --tier test --tier ci -rsfE $(REAL)
+	$(PYTEST) --tier test --tier ci -rsfE $(REAL) $(DURATIONS)
+
+# What .ci/run does beside `make test`.
+test-beside: $(LINT_ONCE) test-real
 
 # Tracing makes tests 2.6 times slower, so this is a separate nightly job, and it runs only the first two tiers.
 test-coverage: $(VENV)/.dev ## run the quick and long tests, and enforce minimum line and branch coverage
@@ -52,22 +63,23 @@ test-coverage: $(VENV)/.dev ## run the quick and long tests, and enforce minimum
 	$(BIN)/coverage report --include "checks/*" --fail-under 96.9
 	$(BIN)/coverage report --include "archlint/engine/*" --fail-under 92.1
 
-test-all: $(VENV)/.all lint ## lint, then run every test case in every tier
-	$(PYTEST) -rsfE
+test-all: $(VENV)/.all $(LINT_ONCE) ## lint, then run every test case in every tier; SHARD=2/4 runs a quarter
+	$(PYTEST) --tier test --tier ci --tier all -rsfE $(DURATIONS)
 
 style: $(VENV)/.dev ## run ruff only
 	$(BIN)/ruff check
 	$(BIN)/ruff format --check
 
-lint: style ## check style, types and import layers
+lint: style ## check style, types, import layers, and the project's own rules for code and words
 	$(BIN)/mypy
 	$(BIN)/lint-imports --no-logo
+	$(BIN)/python -m pytest --tier lint tests/test_house.py tests/test_words.py
 
 schemas: $(VENV)/.dev ## regenerate from the code: schemas/, archlint/manifest/fast_path/compiled.py, the manual page
 	$(BIN)/python tools/schemas.py
 	$(BIN)/python tools/manual_page.py
 
-budget: $(VENV)/.dev ## record the work done by typical runs as the new performance budget; needs Python 3.11
+budget: $(VENV)/.dev ## lower the work budget to what typical runs do now; needs Python 3.11
 	$(BIN)/python tools/work_budget.py
 
 docs: | $(BIN)/python ## build the manual as an offline site: build/manual/site/index.html

@@ -22,6 +22,7 @@ pytest.register_assert_rewrite("tests.support")
 pytest_plugins = [
     "tests.support.answers",
     "tests.support.command_line",
+    "tests.support.durations",
     "tests.support.gate.repository",
     "tests.support.gate.running",
     "tests.support.needs",

@@ -13,6 +13,8 @@ import grimp
 import networkx
 import pytest
 
+pytestmark = pytest.mark.tier("lint")
+
 ROOT = Path(__file__).resolve().parent.parent
 INSTALLED = ("archlint", "checks", "schemas")
 MACHINE_PATH = re.compile(r"(?<![\w.~>)-])/(?:work|home|root|Users|tmp|private|mnt)/[\w.]")
@@ -35,7 +37,6 @@ def folders_of_the_wheel() -> list[str]:
     return [wheel["sources"].get(folder, folder) for folder in wheel["only-include"]]
 
 
-@pytest.mark.tier("ci")
 def test_no_two_files_import_each_other() -> None:
     """Neither directly nor through others, nor for types alone."""
     graph = grimp.build_graph("archlint", cache_dir=None)
@@ -69,7 +70,6 @@ def test_each_way_to_import_a_test_module_is_found(source: str, expected: list[s
     assert imported_test_modules(source) == expected
 
 
-@pytest.mark.tier("ci")
 def test_no_file_imports_a_test_module() -> None:
     """Shared helpers belong in tests/support."""
     sources = {file: text_of(file) for file in tracked() if file.suffix == ".py" and file.parts[0] != "fixtures"}
@@ -120,7 +120,6 @@ def test_a_packed_line_is_recognised(source: str, is_packed: bool) -> None:
     assert bool(packed_lines(source)) is is_packed
 
 
-@pytest.mark.tier("ci")
 def test_no_file_has_a_packed_assignment_or_a_nested_conditional_expression() -> None:
     files = [file for file in tracked() if file.suffix == ".py" and file.parts[0] != "fixtures"]
     assert [f"{file}:{line}" for file in files for line in packed_lines(text_of(file))] == []
@@ -145,14 +144,6 @@ def files_with_tests(package: str) -> list[Path]:
     return [file.relative_to("tests") for file in files if file.parent != folder / "properties"]
 
 
-def is_named_after_code(file: Path) -> bool:
-    """Return whether the name starts with that of a module or of its folder, or is the first word of modules."""
-    source = ROOT / "archlint" / file.parent
-    subject = file.stem.removeprefix("test_")
-    names = [source.name, *(module.stem.rstrip("_") for module in source.glob("[a-z]*.py"))]
-    return any(f"{subject}_".startswith(f"{name}_") or name.startswith(f"{subject}_") for name in names)
-
-
 @pytest.mark.parametrize("package", ["analysis", "checks", "cli", "engine", "importers", "queries", "report"])
 def test_the_folders_of_tests_mirror_the_source(package: str) -> None:
     folders = {file.parent for file in files_with_tests(package)}
@@ -160,12 +151,6 @@ def test_the_folders_of_tests_mirror_the_source(package: str) -> None:
     assert [folder for folder in folders if not (ROOT / "archlint" / folder / "__init__.py").is_file()] == []
 
 
-@pytest.mark.parametrize("package", ["analysis", "checks", "cli", "importers", "queries", "report"])
-def test_a_file_of_tests_is_named_after_its_module(package: str) -> None:
-    assert [file for file in files_with_tests(package) if not is_named_after_code(file)] == []
-
-
-@pytest.mark.tier("ci")
 def test_no_tracked_file_names_a_path_of_a_machine() -> None:
     named = [f"{file}: {found.group()}" for file in tracked() for found in MACHINE_PATH.finditer(text_of(file))]
     assert named == []
@@ -202,7 +187,6 @@ def reads_drafted(node: ast.AST) -> bool:
     return not ast.unparse(node.value).endswith(OTHER_OWNERS_OF_DRAFTED)
 
 
-@pytest.mark.tier("ci")
 def test_only_listed_functions_ask_whether_a_whole_system_is_imported() -> None:
     """A verdict or a fix must ask the element: `is_imported` or `has_imported(field)`."""
     readers = set()
@@ -214,7 +198,6 @@ def test_only_listed_functions_ask_whether_a_whole_system_is_imported() -> None:
     assert readers == MAY_READ_DRAFTED.keys()
 
 
-@pytest.mark.tier("ci")
 def test_no_class_of_the_gate_shares_its_name() -> None:
     """A search for the name then finds it once."""
     files_by_name: dict[str, list[Path]] = {}

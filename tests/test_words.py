@@ -19,6 +19,8 @@ from archlint.engine.registration import registry_of
 from archlint.name_words import words_of_name
 from archlint.report.findings.code_notes import _CHANGE_TEMPLATES
 
+pytestmark = pytest.mark.tier("lint")
+
 ROOT = Path(__file__).resolve().parent.parent
 
 RETIRED = {
@@ -131,7 +133,6 @@ def commands(path: str, command: click.Command, context: click.Context) -> Itera
             yield from commands(f"{path} {name}", inner, click.Context(inner, info_name=name, parent=context))
 
 
-@pytest.mark.tier("ci")
 def test_messages_remedies_and_descriptions_use_plain_words() -> None:
     trees = ((path, ast.parse(path.read_text("utf-8"))) for path in SOURCES if path != OLD_REPORTS)
     found = {
@@ -147,7 +148,6 @@ def test_ordinary_english_is_allowed() -> None:
     assert badly_said("db states no backup") == ["db states no backup"]
 
 
-@pytest.mark.tier("ci")
 @pytest.mark.parametrize("path", [*PAGES, *DATA], ids=lambda path: path.name)
 def test_pages_knowledge_and_schemas_use_plain_words(path: Path) -> None:
     assert badly_said(path.read_text("utf-8")) == []
@@ -170,14 +170,12 @@ def test_retired_words_are_found_in_docstrings_and_comments_only() -> None:
     assert retired_words_in_code(source) == ["wall", "refused"]
 
 
-@pytest.mark.tier("ci")
 def test_docstrings_and_comments_use_plain_words() -> None:
     installed = [path for path in SOURCES if not path.is_relative_to(ROOT / "tools")]
     found = {str(path.relative_to(ROOT)): retired_words_in_code(path.read_text("utf-8")) for path in installed}
     assert {path: words for path, words in found.items() if words} == {}
 
 
-@pytest.mark.tier("ci")
 @pytest.mark.parametrize("package", WITHOUT_RELEASED_NAMES)
 def test_a_package_without_released_names_has_no_retired_name(package: str) -> None:
     trees = [ast.parse(path.read_text("utf-8")) for path in (ROOT / "archlint" / package).rglob("*.py")]

@@ -11,11 +11,15 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 30
     strategy:
       fail-fast: false
       matrix:
         python: ["3.11", "3.12", "3.13", "3.14"]
+        shard: [1, 2, 3]
+    env:
+      PYTHON: python # otherwise make prefers the system's
+      SHARD: ${{ matrix.shard }}/3
     steps:
       - uses: actions/checkout@v7
         with:
@@ -27,6 +31,7 @@ jobs:
           cache-dependency-path: .ci/constraints.txt
       - run: .ci/run
       - run: make demo
+        if: matrix.shard == 1
 
   # As a user installs it: from git, with the system's own settings.
   installed:

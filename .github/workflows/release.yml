@@ -13,6 +13,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 15
     env:
+      PYTHON: python # otherwise make prefers the system's
       PIP_CONSTRAINT: ${{ github.workspace }}/.ci/constraints.txt
     steps:
       - uses: actions/checkout@v7
