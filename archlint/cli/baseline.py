@@ -280,6 +280,8 @@ def _update_baseline(action: str, run: _BaselineRun, change: Callable[[BaselineC
 
     Nothing is written if a check or a plugin failed, because its entries would be lost.
     """
+    from archlint.cli.editing.writing import save_edits, saved_text
+    from archlint.editing.lines import with_line_ends_of
     from archlint.engine.suppression.baseline_file import render_baseline
     from archlint.report.findings.baseline_diff import as_change
 
@@ -291,7 +293,7 @@ def _update_baseline(action: str, run: _BaselineRun, change: Callable[[BaselineC
         # Another process may have changed it meanwhile.
         comparison = replace(run, baseline=_read_baseline(file, must_exist=False)).compared()
         update = change(comparison)
-        to_file(file, render_baseline(update.baseline))
+        save_edits({file: with_line_ends_of(saved_text(file), render_baseline(update.baseline))})
     _print_result(run, comparison, as_change(action, update, comparison, run.sources))
     return exit_codes.FINDINGS if comparison.errors else exit_codes.CLEAN
 

@@ -4,14 +4,13 @@ from __future__ import annotations
 
 import json
 import sys
-from codecs import BOM_UTF8
 from contextlib import nullcontext
 from typing import TYPE_CHECKING
 
 import click
 
 from archlint.cli.monitoring import monitoring_options, split_files_and_monitoring
-from archlint.cli.output import reject_read_only, show_notes, to_file, to_stderr, to_stdout
+from archlint.cli.output import show_notes, to_stderr, to_stdout
 from archlint.cli.parameters import force_option, format_option, output_option, paths_argument
 from archlint.cli.progress import progress
 from archlint.cli.reports import put
@@ -135,9 +134,11 @@ def _merge_into_manifest(imported: Imported | None, monitoring: Monitoring | Non
     """Show what an import or monitoring adds to a manifest, write it if `is_written`, and return the exit code."""
     from pathlib import Path
 
+    from archlint.cli.editing.writing import save_edits
     from archlint.drift.run import contradictions
+    from archlint.editing.lines import difference
     from archlint.editing.live_values import merged_under
-    from archlint.editing.merging import MergeError, MergeResult, difference, merge
+    from archlint.editing.merging import MergeError, MergeResult, merge
     from archlint.engine.live.joining import fit_draft_to_manifest
     from archlint.engine.texts import join_with_files
     from archlint.files.boundary import reject_link_out
@@ -162,7 +163,7 @@ def _merge_into_manifest(imported: Imported | None, monitoring: Monitoring | Non
     text = (
         _with_measurements(merged.text, source.name, monitoring, request).document.text if monitoring else merged.text
     )
-    to_stdout(difference(loaded.document, text))
+    to_stdout(difference(source.name, loaded.document.text, text))
     if merged.left_out:
         routes = ", ".join(merged.left_out)
         to_stderr(visible(f"note: skipped paths that {source.name} shares through a YAML alias: {routes}"))
@@ -170,8 +171,7 @@ def _merge_into_manifest(imported: Imported | None, monitoring: Monitoring | Non
         for line in contradictions(loaded, imported):
             to_stderr(visible(line))
     if is_written and text != loaded.document.text:
-        reject_read_only(into)
-        to_file(into, text, mark=source.content.startswith(BOM_UTF8))
+        save_edits({into: text})
     elif text != loaded.document.text:
         to_stderr(f"dry run; use --write to add this to {source.name}")
     return exit_codes.FINDINGS if imported and imported.errors else exit_codes.CLEAN

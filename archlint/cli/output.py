@@ -73,7 +73,7 @@ def to_stderr(text: str) -> None:
     """Print lines to standard error, with control characters and commands for a CI service escaped."""
     if not text:
         return
-    lines = map(visible, text.removesuffix("\n").split("\n"))
+    lines = map(visible, text.replace("\r\n", "\n").removesuffix("\n").split("\n"))
     try:
         click.echo(without_line_commands("\n".join(lines)), err=True)
     except OSError as error:
@@ -115,20 +115,13 @@ def delete_old_report(path: str) -> None:
             os.unlink(target)
 
 
-def to_file(path: str, text: str, mark: bool = False) -> None:
-    """Write one file in UTF-8, completely or not at all. With `mark`, it begins with a byte order mark."""
-    to_files({path: "\ufeff" * mark + text})
-
-
-def reject_read_only(path: str) -> None:
-    """Raise UsageError if the user may not write the file."""
-    # Replacing a file needs only the right to write its folder.
-    if os.path.isfile(path) and not os.access(path, os.W_OK):
-        raise UsageError(f"cannot write {path}: it is read-only")
+def to_file(path: str, text: str) -> None:
+    """Write a generated file in UTF-8, completely or not at all. To edit a user's file, use `save_edits`."""
+    to_files({path: text})
 
 
 def to_files(texts: Mapping[str, str | bytes]) -> None:
-    """Write the texts in UTF-8, by path. Older files are replaced only when all are written.
+    """Write texts in UTF-8 and bytes as they are, by path. Older files are replaced only when all are written.
 
     Raises UsageError for a failure. `archlint.cli.overwrite_guard` decides whether a file may be replaced. A link is
     written through, unless it leads out of its repository: then nothing is written.

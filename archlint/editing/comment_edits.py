@@ -10,20 +10,16 @@ from archlint.editing.edits import Edit, span_of
 from archlint.manifest.text.comments import all_comments
 from archlint.manifest.text.problems import Place
 from archlint.manifest.text.reader import Document
+from archlint.manifest.text.spans import newline_of
 
 _NAMES = re.compile(r"(?<=\[)[^\[\]]*(?=\])")
 _LINE = re.compile(r"(?P<lead>(?P<indent> *)(?:- +)*)[^\r\n]*")
 _END_OF_LINE = re.compile(r"[ \t]*(?:\r\n|\r|\n)?")
 
 
-def newline_of(text: str) -> str:
-    line_break = re.search(r"\r\n|\r|\n", text)
-    return line_break[0] if line_break else "\n"
-
-
 def comment_above(document: Document, number: int, *comments: str) -> Edit:
     line = _line(document, number)
-    text = "".join(line["indent"] + comment + newline_of(document.text) for comment in comments)
+    text = "".join(line["indent"] + comment + newline_of(document.text, line.start()) for comment in comments)
     return Edit(document.name, line.start(), line.start(), text)
 
 
@@ -68,7 +64,7 @@ def line_breaks(document: Document, number: int, pairs: Iterable[tuple[Place, Pl
         trailing_comment = line[0][len(code) :]
         # Cut the comment off here. The first break writes it again.
         yield Edit(document.name, line.start() + len(code), line.end(), "")
-    continuation = newline_of(text) + " " * (len(line["lead"]) + 2)
+    continuation = newline_of(text, line.start()) + " " * (len(line["lead"]) + 2)
     for index in breaks:
         start = line.start() + len(text[line.start() : index].rstrip())
         yield Edit(document.name, start, index, trailing_comment + continuation)

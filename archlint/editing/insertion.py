@@ -12,6 +12,7 @@ from archlint.importers.drafting.writing import INDENT_STEP, origin_comment, ren
 from archlint.manifest.text.comments import MARK
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
+from archlint.manifest.text.spans import newline_of
 from archlint.manifest.text.tree import value_at
 from archlint.manifest.text.writing import as_json, flow, scalar
 from archlint.production.parts import Origin
@@ -58,8 +59,7 @@ class Insertions:
         self._pieces: list[_Piece] = []
         self._braces: dict[int, _Braces] = {}
         self._long_forms: dict[Path, list[str]] = {}  # by short form, the fields that it gets
-        line_break = _BREAK.search(self._text)
-        self._newline = line_break.group() if line_break else "\n"
+        self._newline = newline_of(self._text)
         self._ends_with_newline = self._text.endswith(("\n", "\r"))
         self.is_json = _is_json(self._text)
         anchors_in_use = set(self._spans.nodes.targets.values())
@@ -174,7 +174,7 @@ class Insertions:
         """Append lines to a block mapping or list, or prepend them if appending would change its last value."""
         start, end = self._spans.extent(node)
         indent = " " * self._indent_of_block(start)
-        text = self._newline.join(indent + line for line in lines)
+        text = newline_of(self._text, start).join(indent + line for line in lines)
         last = self._last_leaf(node)
         # The top-level mapping reaches the end of the file, unless a `---` or `...` follows it.
         ends_the_file = not target and not _DOCUMENT_MARKER.search(self._text, end)
@@ -187,7 +187,9 @@ class Insertions:
             self._append_to_file(text, spaced=True)
         else:
             depth = len(target)
-            self._pieces.append((self._end_of_comments(end, len(indent)), depth, self._newline + text))
+            index = self._end_of_comments(end, len(indent))
+            # This break ends the existing line, which must keep its own in a file with mixed line ends.
+            self._pieces.append((index, depth, newline_of(self._text, index) + text))
 
     def _end_of_comments(self, end: int, indent: int) -> int:
         """Return the end of the comments after a block's last entry that are indented deeper than the block."""

@@ -6,7 +6,6 @@ The text is not written again from its data, as a round-trip library would do: t
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
-from difflib import unified_diff
 from typing import Any
 
 from archlint.editing.fitting import fit
@@ -18,7 +17,6 @@ from archlint.manifest.field_paths import key_route
 from archlint.manifest.loading import Loaded, load
 from archlint.manifest.names import normal
 from archlint.manifest.origins import ORIGINS, elements_with_origins
-from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import ABSENT, NAMING, value_at
@@ -70,12 +68,6 @@ def with_origins_added(text: str, name: str, origins: Mapping[Path, Origin]) -> 
         for route in [route for route in added if route not in stated]:
             insertions.field((*holder, ORIGINS), route, added[route], (*holder, ORIGINS))
     return insertions.text()
-
-
-def difference(document: Document, new_text: str) -> str:
-    """Return the unified diff from the document to the new text, with credentials hidden; empty if equal."""
-    old_lines, new_lines = (text.splitlines(keepends=True) for text in (document.text, new_text))
-    return "".join(map(without_credentials, unified_diff(old_lines, new_lines, document.name, document.name)))
 
 
 def verified(document: Document, text: str, changed: Collection[Path] = ()) -> Loaded:

@@ -6,7 +6,6 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from archlint.editing.answer_text import with_answers_written
-from archlint.editing.comment_edits import newline_of
 from archlint.editing.typo_fixes import without_typos
 from archlint.engine.findings.results import Question
 from archlint.engine.live.drafts import Drafts
@@ -20,6 +19,7 @@ from archlint.manifest.pasted.spaces import SPACES
 from archlint.manifest.text.comments import MARK, may_have_directives
 from archlint.manifest.text.decoding import decode, encoded_like
 from archlint.manifest.text.reader import Document, read
+from archlint.manifest.text.spans import newline_of
 from archlint.manifest.text.tree import leaves
 from archlint.records import dataclass, replace
 

@@ -12,6 +12,7 @@ from archlint.importers.drafting.writing import render
 from archlint.manifest.loading import Loaded
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document, read
+from archlint.manifest.text.spans import newline_of
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.manifest.text.writing import as_json, flow
 from archlint.records import dataclass
@@ -114,7 +115,7 @@ def _fields_as_block(document: Document, path: Path, fields: Mapping[Any, Any]) 
     place = document.spans.key_place(path)
     step = indent_step(document)
     indent = " " * (place.column - 1) if place else step
-    line_prefix = ("\r\n" if "\r\n" in document.text else "\n") + indent + step
+    line_prefix = newline_of(document.text, _extent(document, path)[1]) + indent + step
     lines = (line for name in fields for line in render(name, fields[name], (*path, name), FinishedDraft({}), step))
     return "".join(line_prefix + line for line in lines)
 

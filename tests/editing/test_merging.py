@@ -9,7 +9,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from archlint.editing.merging import MergeError, difference, merge
+from archlint.editing.lines import difference
+from archlint.editing.merging import MergeError, merge
 from archlint.importers.drafting.data import FinishedDraft
 from archlint.importers.drafting.draft import INSTANCES, Draft
 from archlint.importers.drafting.finished import finish
@@ -119,7 +120,7 @@ def test_what_comes_from_an_alias_is_left_alone_and_told() -> None:
 def test_nothing_to_add_is_no_difference() -> None:
     document = read(merged("archlint: 1\nsystem: {name: s}\n").encode(), "a")
     again = merge(document, a_draft(), {})
-    assert (again.added, difference(document, again.text)) == (0, "")
+    assert (again.added, difference(document.name, document.text, again.text)) == (0, "")
 
 
 def test_what_would_not_be_valid_is_refused() -> None:

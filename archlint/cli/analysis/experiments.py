@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 import os
-from codecs import BOM_UTF8
 from collections.abc import Callable
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 import click
 
-from archlint.cli.output import reject_read_only, show_notes, to_file, to_stderr
+from archlint.cli.output import show_notes, to_stderr
 from archlint.cli.queries import manifests_of, open_workspace, request_of
 from archlint.files.boundary import reject_link_out, root_of, why_outside
 from archlint.files.errors import UsageError
@@ -69,27 +68,24 @@ def _record_in_manifest(
     file: str, results: list[ExperimentResult], is_applied: bool, say: Callable[[str], None]
 ) -> None:
     """Show the diff that records these results in one manifest, and write it if `is_applied`."""
-    from difflib import unified_diff
-
+    from archlint.cli.editing.writing import save_edits
     from archlint.editing.experiment_results import recorded
+    from archlint.editing.lines import difference
     from archlint.files.discovery import read_source
     from archlint.manifest.loading import load
-    from archlint.manifest.text.credentials import without_credentials
-    from archlint.manifest.text.decoding import encoding_of
 
     reject_link_out(file)
     source = read_source(Path(file))
-    text, unrecorded = recorded(load(source.content, source.name).document, results)
-    old_text = source.content.decode(encoding_of(source.content), "replace")
-    say("".join(map(without_credentials, unified_diff(old_text.splitlines(True), text.splitlines(True), file, file))))
+    document = load(source.content, source.name).document
+    text, unrecorded = recorded(document, results)
+    say(difference(file, document.text, text))
     for result in unrecorded:
         outcome = "passed" if result.works else "failed"
         route = parent_of(result.path)
         to_stderr(f"`{route}` {outcome} on {result.date}, but the manifest has no matching entry; add it by hand")
-    if is_applied and text != old_text:
-        reject_read_only(file)
-        to_file(file, text, mark=source.content.startswith(BOM_UTF8))
-    elif text != old_text:
+    if is_applied and text != document.text:
+        save_edits({file: text})
+    elif text != document.text:
         to_stderr(f"dry run; use --apply to update {file}")
 
 

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import os
-import re
 from collections.abc import Iterator, Sequence
-from difflib import unified_diff
 from pathlib import Path
 
 from archlint.cli.editing.pasted_answers import describe_recording
-from archlint.cli.output import reject_read_only, to_files, to_stderr, to_stdout
+from archlint.cli.output import to_stderr, to_stdout
 from archlint.editing.fixes import Fixer, Removal
 from archlint.editing.pasting import record_answers
 from archlint.editing.typo_fixes import count_fixable_errors
@@ -26,20 +24,20 @@ from archlint.files.errors import UsageError
 from archlint.files.live_manifests import is_live
 from archlint.files.tree import DISK
 from archlint.manifest.text.credentials import without_credentials
-from archlint.manifest.text.decoding import decode
+from archlint.manifest.text.decoding import decode_text
 from archlint.report.style import visible
 
 
 def fix(request: Request) -> bool:
     """Apply all fixes to the files, print what they record, move and remove, and return whether a file changed."""
+    from archlint.cli.editing.writing import save_edits
+
     if request.stdin is not None:
         raise UsageError("--fix can't edit standard input; use --diff instead")
     all_changes, messages, removals = _changes(request, "recorded")
     changes = [(before, after) for before, after in all_changes if _is_on_disk(before)]
     skipped = {before.name for before, _ in all_changes} - {before.name for before, _ in changes}
-    for _, after in changes:
-        reject_read_only(after.name)
-    to_files({after.name: after.content for _, after in changes})
+    save_edits({after.name: _text_of(after) for _, after in changes})
     messages += [(removal.before.name, line) for removal in removals for line in _describe_removal(removal)]
     to_stderr("\n".join(line for file, line in messages if file not in skipped))
     for _, after in changes:
@@ -54,9 +52,11 @@ def _is_on_disk(source: Source) -> bool:
 
 def show_difference(request: Request) -> int:
     """Print the diff that `--fix` would apply, and return the exit code: 1 if there is something to fix."""
+    from archlint.editing.lines import difference
+
     changes, messages, _ = _changes(request, "would record")
     to_stderr("\n".join(line for _, line in messages))
-    to_stdout("".join(without_credentials(line) for before, after in changes for line in _diff_lines(before, after)))
+    to_stdout("".join(difference(before.name, _text_of(before), _text_of(after)) for before, after in changes))
     return exit_codes.FINDINGS if changes else exit_codes.CLEAN
 
 
@@ -109,10 +109,13 @@ def _changes(request: Request, verb: str) -> tuple[list[tuple[Source, Source]], 
 
 def _describe_removal(removal: Removal) -> Iterator[str]:
     """Yield each line that lost text, and what is left of it."""
+    from archlint.editing.lines import diff_lines
+
     if removal.before == removal.after:
         return
     yield f"removed {removal.what} from {removal.before.name}:"
-    _, _, *lines = _diff_lines(removal.before, removal.after)  # skip the two header lines
+    diff = diff_lines(removal.before.name, _text_of(removal.before), _text_of(removal.after))
+    _, _, *lines = diff  # skip the two header lines
     for line in lines:
         if line.startswith(("-", "+")) and (text := line[1:].partition("\n")[0].strip()):
             yield f"  {line[0]} {without_credentials(text)}"
@@ -135,7 +138,5 @@ def _commented_files(manifests: Sequence[Source], request: Request, registry: Re
             yield Source(name, content)
 
 
-def _diff_lines(before: Source, after: Source) -> Iterator[str]:
-    old, new = (re.findall(r".*\n|.+", decode(source.content)[0]) for source in (before, after))
-    for line in unified_diff(old, new, before.name, after.name):
-        yield line if line.endswith("\n") else f"{line}\n\\ No newline at end of file\n"
+def _text_of(source: Source) -> str:
+    return decode_text(source.content)[0]

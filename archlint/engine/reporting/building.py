@@ -51,7 +51,7 @@ if TYPE_CHECKING:
     from archlint.engine.running.file_checks import FileSubject
     from archlint.production.findings import FileFinding
 
-_MANIFEST_KEY = re.compile(r"^[\s{]{0,4}[\"']?(?:archlint|system|services|datastores)[\"']?\s{0,4}:", re.MULTILINE)
+_MANIFEST_KEY = re.compile(r"(?<![^\r\n])[\s{]{0,4}[\"']?(?:archlint|system|services|datastores)[\"']?\s{0,4}:")
 _DOUBLED_NAME = re.compile(r"(?<![\w.`\[-])([\w.-]{1,200})/\1(?![\w`\]-]|\.\w)")
 READABLE_DEPTH = 12
 """How many parts of a route a report shows. No field of the language is nested deeper."""

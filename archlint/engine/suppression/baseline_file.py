@@ -43,6 +43,8 @@ def render_baseline(baseline: Baseline) -> str:
     """Return the JSON text of the baseline's file."""
     lines = (json.dumps(row_of(entry), ensure_ascii=False, allow_nan=False) for entry in baseline.entries.values())
     rows = ",\n".join(f"  {line}" for line in lines)
+    # An argument or a file name that isn't valid UTF-8 has lone surrogates, which JSON can only hold as escapes.
+    rows = rows.encode(errors="backslashreplace").decode()
     findings = f"[\n{rows}\n ]" if rows else "[]"
     # "severities" is the oldest release that wrote an entry whose check's severity has risen. It defaults to 1.
     release_dependent = [entry for entry in baseline.entries.values() if entry.may_have_risen]

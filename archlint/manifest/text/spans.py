@@ -28,6 +28,12 @@ _ANCHOR = re.compile(r"&[^\s,\[\]{}]+")
 _START_OF_FILE = Place(1, 1, 1, 1)
 
 
+def newline_of(text: str, index: int = 0) -> str:
+    """Return the end of the line at `index`. If that has none, return the first line's, or LF."""
+    line_break = _BREAK.search(text, index) or _BREAK.search(text)
+    return line_break[0] if line_break else "\n"
+
+
 class Lines:
     """Turns character indexes into lines and columns. Lines end at LF, CRLF and CR, at nothing else."""
 
