@@ -12,6 +12,8 @@ import pytest
 
 from tests.support.paths import ROOT
 
+pytestmark = pytest.mark.tier("ci")
+
 MANIFEST = "archlint.yaml"
 BASELINE = "baseline.json"
 HEAD = "# Gebühr 🙂\narchlint: 1\nsystem: {name: shop}\n"
