@@ -221,6 +221,11 @@ def _problem_with(content: bytes) -> Unreadable | None:
     return Unreadable.BINARY if problem or "\0" in text else None
 
 
+def comment_starts(text: str, language: Language) -> set[int]:
+    """Return the index at which each comment or long string starts."""
+    return {match.start(2) for match in _code_until_comment(language).finditer(text) if match[2]}
+
+
 def _without_comments(text: str, language: Language) -> str:
     """Remove comments and docstrings, keeping their line breaks so that line numbers don't change."""
 

@@ -19,7 +19,7 @@ from archlint.engine.suppression.manifest import apply_ignores
 from archlint.engine.suppression.targets import Targets
 from archlint.engine.system_checks import SystemChecker, all_checks, empty_system
 from archlint.importers.expanders.hcl import comments as of_hcl
-from archlint.importers.reading.comments import comments_of
+from archlint.importers.reading.comments import comments_of, comments_starting_at
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.field_paths import FieldPathError, parse_route, resolve
 from archlint.manifest.text.comments import Comment
@@ -104,8 +104,19 @@ class FileIgnores:
 
 
 def comments_in(file: SourceFile) -> list[Comment]:
-    """Return the archlint comments in a deployment file, which may be HCL."""
-    return of_hcl.comments_of(file) if file.name.endswith(of_hcl.ENDINGS) else comments_of(file)
+    """Return the archlint comments in an imported file, which may be HCL or source code."""
+    if "archlint" not in file.text.lower():
+        return []
+    from archlint.knowledge.languages import language_of
+
+    if file.name.endswith(of_hcl.ENDINGS):
+        return of_hcl.comments_of(file)
+    language = language_of(file.name)
+    if language.is_source and "//" in language.comment_marks:
+        from archlint.citations.source_files import comment_starts
+
+        return comments_starting_at(file, comment_starts(file.text, language))
+    return comments_of(file)
 
 
 def _component_line(file: SourceFile, draft: JoinedManifest, finding: ReportedFinding) -> int | None:

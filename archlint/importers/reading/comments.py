@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from bisect import bisect_right
+from collections.abc import Set
 from typing import Any
 
 import yaml
@@ -15,6 +16,8 @@ from archlint.speedups.yaml_import import LOADER
 
 _BLOCK_STYLES = ("|", ">")
 _GO_TEMPLATE_COMMENT = re.compile(r"\{\{(?:- )?/\*( *archlint[^\r\n*]*)\*/(?: -)?\}\}(?=[ \t]*(?:[\r\n]|\Z))")
+_SLASHES_BEFORE_MARK = re.compile(r"(?<!\S)//(?=[ \t]*archlint)")
+_BLOCK = re.compile(r"/\*([^\r\n*]*)\*/(?=[ \t]*(?:[\r\n]|\Z))")
 _KEYS_WITH_YAML = ("patch", "values")
 """Keys whose block of text is read as YAML, as in a kustomization or an Application of Argo CD."""
 
@@ -33,6 +36,20 @@ def comments_of(file: SourceFile) -> list[Comment]:
         return scalar >= 0 and index < ends[scalar]
 
     return directives_in(text, file.lines, in_value)
+
+
+def comments_starting_at(file: SourceFile, starts: Set[int]) -> list[Comment]:
+    """Return the comments for archlint in a language with `//` and `/* */`, given where all its comments start."""
+    # Rewrite `//` and `/* */` comments as `#` comments of the same length, so that positions stay valid.
+    characters = list(_SLASHES_BEFORE_MARK.sub("# ", file.text))  # also after another comment
+    for start in starts:
+        if file.text.startswith("//", start):
+            characters[start : start + 2] = "# "
+        elif block_comment := _BLOCK.match(file.text, start):
+            content = block_comment[1].strip()
+            end = block_comment.end()
+            characters[start:end] = "#" + content.rjust(end - start - 1)
+    return directives_in("".join(characters), file.lines, lambda index: index not in starts)
 
 
 def _scalar_bounds(text: str) -> tuple[list[int], list[int]]:

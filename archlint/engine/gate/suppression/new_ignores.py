@@ -29,7 +29,9 @@ from archlint.records import dataclass, replace
 if TYPE_CHECKING:
     from archlint.engine.gate.revision_pair import RevisionPair
 
-_WITHOUT_HASH_COMMENTS = (".json", ".jsonc", ".bicep", ".bicepparam", ".xml", ".js", ".ts", ".go", ".java", ".cs")
+_WITHOUT_IGNORE_COMMENTS = (".json", ".jsonc", ".bicep", ".bicepparam", ".xml")
+_WITHOUT_HASH_COMMENTS = (*_WITHOUT_IGNORE_COMMENTS, ".js", ".ts", ".go", ".java", ".cs")
+"""An ignore in any changed file may name a finding in one of these."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,7 +118,7 @@ class ChangeSuppressions:
     def _added_for(self, finding: ReportedFinding) -> Iterator[_NewSuppression]:
         """Yield the new ignores and waivers of the finding's check that are on its line or name its subject."""
         # These findings may have no line for a comment. All others are left to ordinary ignores and waivers.
-        may_be_named = finding.code in self._codes_of_change_checks or finding.elsewhere or takes_no_comment(finding)
+        may_be_named = finding.code in self._codes_of_change_checks or finding.elsewhere or _is_named_by_file(finding)
         if not may_be_named:
             return
         for added in self._added:
@@ -179,7 +181,11 @@ def _owner_of(file: str, site: Site, sites: Iterable[Site]) -> Site:
 
 
 def takes_no_comment(finding: ReportedFinding) -> bool:
-    """Return whether the finding stands in a deployment file in which `#` starts no comment."""
+    """Return whether the finding stands in a deployment file that can't hold an ignore comment."""
+    return finding.excerpt is not None and finding.file.endswith(_WITHOUT_IGNORE_COMMENTS)
+
+
+def _is_named_by_file(finding: ReportedFinding) -> bool:
     return finding.excerpt is not None and finding.file.endswith(_WITHOUT_HASH_COMMENTS)
 
 
@@ -205,7 +211,7 @@ def _subject_pattern(finding: ReportedFinding) -> re.Pattern[str]:
     `db.orders` matches neither `db.orders2` nor `module.a.db.orders`.
     """
     names = [subject_name(finding), finding.path]
-    if takes_no_comment(finding):
+    if _is_named_by_file(finding):
         names.append(_name_in_its_file(finding))
     any_name = "|".join(map(re.escape, filter(None, names)))
     start_of_name = r"(?<![\w./-])"
