@@ -3,6 +3,7 @@
 A Fix is tried as a run shows it, with the second change that the run adds. There is one test for each folder, so
 `-k LAW137` tries the fixtures of that check. The slow tests add the near misses and audits of checks.
 `fixtures/sweeps/fix_exceptions.tsv` lists each trial that fails, with its reason.
+`fixtures/sweeps/fixes_without_edits.tsv` lists the fixes with a number that can't be tried.
 """
 
 from __future__ import annotations
@@ -10,7 +11,7 @@ from __future__ import annotations
 import datetime
 import re
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from functools import cache
 from itertools import product
 from operator import attrgetter
@@ -32,11 +33,13 @@ from tests.support.checks.fix_trials import (
     samples_in_file,
     samples_in_folder,
 )
+from tests.support.checks.listed_fixes import SeenFix, listed_fixes, table_mismatches
 from tests.support.paths import ROOT
 
 pytestmark = pytest.mark.tier("ci")
 
 
+FIXES_WITHOUT_EDITS = "fixes_without_edits.tsv"
 FIGURE = re.compile(r"(?<![\w./@-])\d+(?:,\d{3})*(?:\.\d+)?[A-Za-z%]*(?:/[a-z]+)?")
 STATEMENT = re.compile(r"`[\w.-]+: [^`]+`")
 NO_CONFIGURATION = re.compile(r"\.(ordering|rpo|mean|max_lag|per_request|share|per_instance)$")
@@ -152,38 +155,32 @@ class Results(NamedTuple):
     notes: list[str]
     """What the runs say of trials that they refused, or had no budget for."""
     wording: list[str]
+    mismatches: list[str]
+    """Where the samples disagree with the list of fixes without edits."""
 
 
-HAS_EDITS: dict[tuple[Path, bool], dict[tuple[str, str], bool]] = {}
-"""What `fixes_with_a_figure` has returned for each folder and speed. It saves checking those samples again."""
-
-
-def fixes_with_a_figure(fixture: Fixture) -> Iterator[tuple[tuple[str, str], bool]]:
-    """Yield the check and the sentence of each alternative that has a figure, and whether it has edits.
-
-    Precautions are left out. Their figures aren't advised values, and the names in them would count one Fix many times.
-    """
+def fixes_with_a_figure(fixture: Fixture) -> Iterator[SeenFix]:
+    """Yield each alternative that has a figure. Those of precautions don't count, as they aren't advised values."""
     for finding in fixture.report.unsuppressed:
         for alternative in finding.alternatives:
             sentence = replace(alternative, precautions=()).sentence
             if needs_edits(fixture, finding) and FIGURE.search(sentence):
-                yield (finding.code, sentence), bool(alternative.edits)
+                yield SeenFix(finding.code, finding.path, alternative.text, is_tried=bool(alternative.edits))
 
 
 def results_of(folder: Path, *, slow: bool) -> Results:
     samples = samples_in_folder(folder, slow=slow)
     names = {sample.name for sample in samples}
-    results = Results([trial for trial in exceptions() if trial.sample in names], [], [], [])
-    has_edits = {}
+    results = Results([trial for trial in exceptions() if trial.sample in names], [], [], [], [])
     for fixture in map(Fixture, samples):
         results.failed.extend(failed_trials(fixture))
         results.notes.extend(f"{fixture.sample.name}: {note}" for note in fixture.notes_of_trials)
-        has_edits.update(fixes_with_a_figure(fixture))
+        fixes = fixes_with_a_figure(fixture)
+        results.mismatches.extend(table_mismatches(FIXES_WITHOUT_EDITS, fixture.sample.name, fixes))
         for finding in fixture.report.unsuppressed:
             if finding.alternatives and finding.harm and not finding.code.startswith("MAN"):
                 faults = faults_of_wording(fixture, finding)
                 results.wording.extend(f"{finding.code} {fault}: {finding.remedy}" for fault in faults)
-    HAS_EDITS[folder, slow] = has_edits
     return results
 
 
@@ -193,18 +190,7 @@ def assert_only_the_exceptions_fail(results: Results) -> None:
     # Each row excuses exactly one fault.
     assert Counter(trial for trial, _ in results.failed) == Counter(results.excused)
     assert results.notes == []
-
-
-def share_without_edits(groups: Iterable[tuple[Path, bool]]) -> float:
-    """Return the share of the different Fixes with a figure that have no edits, and so are not tried."""
-    has_edits = {}
-    for folder, slow in groups:
-        if (folder, slow) not in HAS_EDITS:
-            fixtures = map(Fixture, samples_in_folder(folder, slow=slow))
-            HAS_EDITS[folder, slow] = dict(fix for fixture in fixtures for fix in fixes_with_a_figure(fixture))
-        has_edits |= HAS_EDITS[folder, slow]
-    assert len(has_edits) > 1000
-    return list(has_edits.values()).count(False) / len(has_edits)
+    assert not results.mismatches, "\n".join(results.mismatches)
 
 
 @pytest.mark.tier("ci", one_in=8)
@@ -221,20 +207,19 @@ def test_each_fix_of_near_misses_and_audits_removes_its_finding_and_adds_none(fo
     assert_only_the_exceptions_fail(results_of(folder, slow=True))
 
 
-@pytest.mark.tier("all")
-def test_at_most_one_in_twenty_fixes_with_a_figure_is_not_tried() -> None:
-    assert share_without_edits(product(FOLDERS, [False])) <= 1 / 20
+def assert_sample_is_swept(name: str) -> None:
+    file = ROOT / name.partition(": ")[0]
+    assert [sample.name for sample in samples_in_file(file)].count(name) == 1, name
+    assert any(map(file.is_relative_to, FOLDERS))
 
 
-@pytest.mark.tier("all")
-def test_that_share_holds_with_near_misses_and_audits() -> None:
-    assert share_without_edits(product(FOLDERS, [False, True])) <= 1 / 20
+def test_the_sample_of_each_fix_without_edits_exists() -> None:
+    for row in listed_fixes(FIXES_WITHOUT_EDITS):
+        assert_sample_is_swept(row.sample)
 
 
 def test_each_exception_has_a_sample_and_a_reason_and_leaves_a_valid_manifest() -> None:
     for trial, reason in exceptions().items():
-        file = ROOT / trial.sample.partition(": ")[0]
-        assert [sample.name for sample in samples_in_file(file)].count(trial.sample) == 1, trial
-        assert any(map(file.is_relative_to, FOLDERS))
+        assert_sample_is_swept(trial.sample)
         assert reason
         assert trial.fault != "invalid"

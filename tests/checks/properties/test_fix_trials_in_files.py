@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from collections import Counter
 from collections.abc import Iterator
 
 import pytest
@@ -15,10 +14,11 @@ from archlint.engine.running import profiles
 from archlint.fix import Precaution
 from archlint.plugin import WARNING, Element
 from tests.support.checks.fix_trials import CHECK_FOLDERS, CHECKS, FIXTURES, Fixture, Sample, samples_in_folder
+from tests.support.checks.listed_fixes import SeenFix, listed_fixes, table_mismatches
 from tests.support.deployments.printed_fixes import with_fix
 from tests.support.deployments.resource_starts import LIVE, starts
 
-MIN_APPLIED = {"terraform": 85, "cloudformation": 25, "kubernetes": 75, "compose": 15}
+UNAPPLIED_FIXES = "unapplied_fixes.tsv"
 FILE_NAMES = {"cloudformation": "template.yaml", "kubernetes": "deploy/all.yaml", "compose": "compose.prod.yaml"}
 
 
@@ -47,17 +47,18 @@ def faults_of(before: Fixture, finding: ReportedFinding, alternative: ReportedAl
             yield f"{finding.selector} adds {risk.selector}: {alternative.text} ({risk.message})"
 
 
-def trials(name: str) -> Iterator[list[str] | None]:
-    """Yield the faults of each alternative, or None if it can't be applied."""
+def all_faults(name: str) -> list[str]:
+    """Apply each fix of a sample, and return its faults. A fix that can't be applied must be listed."""
     before = Fixture(Sample(name, SAMPLES[name]))
+    faults = []
+    fixes = []
     for finding in before.report.unsuppressed:
         for alternative in finding.alternatives:
             text = with_fix(SAMPLES[name], finding, alternative)
-            yield None if text is None else list(faults_of(before, finding, alternative, text))
-
-
-def all_faults(name: str) -> list[str]:
-    return [fault for faults in trials(name) for fault in faults or ()]
+            fixes.append(SeenFix(finding.code, finding.path, alternative.text, is_tried=text is not None))
+            if text is not None:
+                faults += faults_of(before, finding, alternative, text)
+    return [*faults, *table_mismatches(UNAPPLIED_FIXES, name, fixes)]
 
 
 @pytest.mark.tier("ci", one_in=8)
@@ -76,15 +77,8 @@ def test_a_fix_without_its_companions_is_noticed(monkeypatch, words):
     assert any("adds OPS117" in fault for fault in all_faults(name))
 
 
-@pytest.mark.tier("all")
-def test_the_sweep_applies_enough_fixes_in_each_format():
-    """A reworded fix that `with_fix` no longer understands would otherwise go untested."""
-    applied = Counter()
-    for name, text in SAMPLES.items():
-        for finding in Fixture(Sample(name, text)).report.unsuppressed:
-            for way in finding.alternatives:
-                applied[name.partition(":")[0], with_fix(text, finding, way) is not None] += 1
-    assert all(applied[source, True] >= least for source, least in MIN_APPLIED.items()), applied
+def test_the_sample_of_each_unapplied_fix_exists():
+    assert [row for row in listed_fixes(UNAPPLIED_FIXES) if row.sample not in SAMPLES] == []
 
 
 def cautions(fixture: Fixture) -> dict[tuple[str, str], list[Precaution]]:

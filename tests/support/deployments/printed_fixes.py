@@ -25,6 +25,7 @@ PARENTS_IN_KUBERNETES = {
     "spec": (),
     "strategy": ("spec",),
     "maxUnavailable": ("spec",),
+    "minAvailable": ("spec",),
     "concurrencyPolicy": ("spec",),
     "terminationGracePeriodSeconds": POD,
     "timeoutSeconds": PROBE,
