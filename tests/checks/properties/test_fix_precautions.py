@@ -72,10 +72,6 @@ RARE_SAMPLES = [
 ]
 """Manifests whose fixes make edits that no fixture's do."""
 
-# These two counts may only fall.
-UNVERIFIED_EDITS = 265
-STEPS_WITHOUT_A_FIELD = 79
-
 
 class Edited(NamedTuple):
     """A field of a technology or resource type. `names` are all the words that match it in the table."""
@@ -149,7 +145,7 @@ def record_edits(raised, sweep: Sweep) -> None:
     for alternative in as_fix(finding.remedy).alternatives:
         edits = (*alternative.edits, *alternative.described)
         if not edits and isinstance(finding.at, STATEFUL) and raised.check.harm and not raised.unproven:
-            sweep.without_a_field.add((raised.check.code, finding.field))
+            sweep.without_a_field.add((raised.check.code, finding.field or "-"))
         for value in (value for edit in edits for value in edited_values(edit, finding.at)):
             component = value.component
             technology = "" if is_home_made(component) else running(component).slug
@@ -189,10 +185,15 @@ def sweep_fixtures() -> Sweep:
     return sweep
 
 
-def unverified() -> set[tuple[str, str]]:
-    lines = (FIXTURES / "sweeps" / "unverified_edits.tsv").read_text("utf-8").splitlines()
+def listed_fields(table: str) -> set[tuple[str, str]]:
+    """Return each field in a table with the technology or check of its row. `-` stands for the element itself."""
+    lines = (FIXTURES / "sweeps" / table).read_text("utf-8").splitlines()
     rows = [line.split("\t") for line in lines if not line.startswith("#")]
-    return {(technology, field) for technology, fields in rows for field in fields.split()}
+    return {(owner, field) for owner, fields in rows for field in fields.split()}
+
+
+def unverified() -> set[tuple[str, str]]:
+    return listed_fields("unverified_edits.tsv")
 
 
 def unclassified(edited) -> set[tuple[str, str]]:
@@ -213,7 +214,6 @@ def test_each_setting_in_the_catalogue_and_each_step_of_a_format_is_classified()
 @pytest.mark.tier("ci")
 def test_each_edit_of_a_fix_is_classified():
     assert unclassified(all_edited()) == unverified()
-    assert len(unverified()) == UNVERIFIED_EDITS
 
 
 @pytest.mark.tier("ci")
@@ -224,8 +224,7 @@ def test_each_row_is_about_a_field_that_a_fix_edits():
 
 @pytest.mark.tier("ci")
 def test_no_more_advice_escapes_the_table():
-    steps = sweep_fixtures().without_a_field
-    assert len(steps) == STEPS_WITHOUT_A_FIELD, sorted(steps)
+    assert sweep_fixtures().without_a_field == listed_fields("unclassified_advice.tsv")
 
 
 def test_a_new_fix_that_edits_an_unclassified_setting_is_noticed():
