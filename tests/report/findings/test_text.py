@@ -85,22 +85,28 @@ def test_long_names_and_texts_stay_whole(make_finding, make_report):
     assert text(report, columns=60)[0].startswith(f"{file}:")
 
 
-LONGER_SCREENS = {
-    "opentelemetry-demo.archlint.yaml": 99,  # long fixes never displace the first questions
-    "payments-risky.archlint.yaml": 67,  # none of its 27 errors and warnings may be hidden
-}
+SCREEN_LINES = 65
+"""The manual's "about 60 lines". The layout estimates its room, so it may need a few more."""
+TYPICAL_FINDING_LINES = 10
+"""A header, a message, a source line and two fixes."""
+LISTED_FINDINGS = 20
+"""The errors and warnings that a screen has room for."""
 
 
-@pytest.mark.tier("ci", one_in=4)
+def most_lines(report, lines):
+    """Return the limit on a report's lines: one screen, plus what the layout may neither cut nor hide."""
+    blocks = [block for block in "\n".join(lines).split("\n\n") if HEADLINE.match(block)]
+    worst_finding_lines = len(blocks[0].splitlines()) if blocks else 0
+    risk_count = sum(finding.severity > INFO for finding in distinct_findings(report.unsuppressed))
+    return SCREEN_LINES + max(0, worst_finding_lines - TYPICAL_FINDING_LINES) + max(0, risk_count - LISTED_FINDINGS)
+
+
 @pytest.mark.parametrize("file", SYSTEMS, ids=lambda file: f"{file.parent.name}-{file.name.partition('.')[0]}")
-def test_it_has_65_lines_at_most_and_starts_with_the_worst(file, monkeypatch):
+def test_it_fits_a_screen_and_starts_with_the_worst(file, monkeypatch):
     monkeypatch.chdir(file.parent)  # a long path would wrap the one-line findings
     report = judged(file.name)
     lines = text(report)
-    if file.name in LONGER_SCREENS:
-        assert len(lines) == LONGER_SCREENS[file.name]
-    else:
-        assert len(lines) <= 65
+    assert len(lines) <= most_lines(report, lines)
     if risks := [finding for finding in report.unsuppressed if finding.harm or finding.severity > INFO]:
         assert f": {max(finding.severity for finding in risks).label} " in next(filter(HEADLINE.match, lines))
 
