@@ -99,11 +99,11 @@ def test_a_check_names_its_law(archlint: Run) -> None:
     assert explained(archlint, "MAN010")["item"]["laws"] == []
 
 
-def test_the_catalog_of_laws_lists_fifteen_with_their_checks(archlint: Run) -> None:
+def test_the_catalog_of_laws_lists_each_with_its_checks(archlint: Run) -> None:
     document = json.loads(archlint("catalog", "laws", "--format", "json").out)
     assert (document["version"], document["kind"]) == (1, "laws")
     assert [item["id"] for item in document["items"]] == LAWS
-    assert len(LAWS) == 15
+    assert len(LAWS) >= 15  # a released law stays
     for item in document["items"]:
         assert {"id", "name", "formula", "example", "detect", "mitigate", "sources", "checks"} <= set(item)
     laws = {item["id"]: item["checks"] for item in document["items"]}

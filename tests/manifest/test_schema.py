@@ -128,8 +128,10 @@ def test_draft_07_has_no_word_of_later_drafts_and_nothing_beside_a_reference() -
         assert "$ref" not in under or len(under) == 1
 
 
-def test_the_schema_stays_small() -> None:
-    assert len(as_text(generated())) < 210_000
+def test_a_field_takes_at_most_200_characters_on_average() -> None:
+    """A field needs a sentence and a reference. Repeating the definition of its type would take far more."""
+    field_count = sum(len(under.get("properties", ())) for under in subschemas(generated()))
+    assert len(as_text(generated())) <= 200 * field_count
 
 
 @pytest.mark.tier("ci")

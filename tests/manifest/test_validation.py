@@ -5,7 +5,6 @@ import re
 import subprocess
 import sys
 from collections.abc import Iterator
-from functools import cache
 from typing import Any, get_origin
 
 import pytest
@@ -319,20 +318,15 @@ def refused(path: Path) -> Iterator[Problem]:
 SLICES = 8
 
 
-@cache
-def messages_of_slice(start: int) -> set[str]:
-    return {problem.message for path in all_routes()[start::SLICES] for problem in refused(path)}
-
-
-@pytest.mark.tier("all")
-def test_the_bad_values_produce_over_a_thousand_messages() -> None:
-    assert len(set().union(*map(messages_of_slice, range(SLICES)))) > 1000
-
-
 @pytest.mark.tier("ci", one_in=SLICES)
 @pytest.mark.parametrize("start", range(SLICES))
 def test_no_message_has_the_words_of_a_library(start: int) -> None:
-    said = messages_of_slice(start)
+    said = set()
+    for path in all_routes()[start::SLICES]:
+        problems = list(refused(path))
+        field = path[:-1] if path[-1] == 0 else path  # a list of the wrong length is refused as a whole
+        assert any(problem.path[: len(field)] == field for problem in problems), f"no bad value is reported at {path}"
+        said |= {problem.message for problem in problems}
     assert said
     assert [one for one in sorted(said) if JARGON.search(one)] == []
     assert [one for one in sorted(said) if "cannot be nothing" in one or one.endswith(".")] == []

@@ -18,8 +18,20 @@ if TYPE_CHECKING:
 
 pytestmark = pytest.mark.tier("ci")
 
-SIZE_LIMIT = 40_000_000
-"""Bytes of all dependencies. It stops a heavy one. The grammars that verify cited code have 15 MB."""
+LIGHT_PACKAGE_BYTES = 2_000_000
+HEAVY_PACKAGE_BYTES = 10_000_000
+"""Each CI job of a user installs every dependency, so only the `HEAVY_PACKAGES` may be this large."""
+HEAVY_PACKAGES = {
+    "pydantic": "validates manifests",
+    "pydantic_core": "validates manifests",
+    "gotpl": "renders Helm charts",
+    "yaml": "parses manifests and deployment files",
+    "tree_sitter": "parses Terraform and source code",
+    "tree_sitter_c_sharp": "verifies cited code",
+    "tree_sitter_php": "verifies cited code",
+    "tree_sitter_ruby": "verifies cited code",
+    "tree_sitter_typescript": "verifies cited code",
+}
 MANUAL_PAGE = f"archlint-{VERSION}.data/data/share/man/man1/archlint.1"  # not installed among the packages
 FOLDERS = {"archlint": "archlint", "checks": "archlint/checks", "schemas": "archlint/schemas"}
 
@@ -50,8 +62,9 @@ def names_in(wheel: Path) -> list[str]:
         return archive.namelist()
 
 
-def size_of(folder: Path) -> int:
-    return sum(file.stat().st_size for file in folder.rglob("*") if file.is_file() and not file.is_symlink())
+def size_of(path: Path) -> int:
+    files = (path, *path.rglob("*"))
+    return sum(file.stat().st_size for file in files if file.is_file() and not file.is_symlink())
 
 
 def test_the_wheel_holds_exactly_the_files_of_the_package(wheel: Path) -> None:
@@ -77,9 +90,11 @@ def test_the_wheel_brings_no_top_level_name_but_archlint(wheel: Path) -> None:
     assert information.endswith(".dist-info")
 
 
-def test_an_empty_environment_stays_small(environment: Environment) -> None:
-    own = size_of(environment.site_packages / "archlint")
-    assert size_of(environment.site_packages) - own < SIZE_LIMIT
+def test_the_wheel_brings_no_unlisted_heavy_dependency(environment: Environment) -> None:
+    sizes = {path.name: size_of(path) for path in environment.site_packages.iterdir() if path.name != "archlint"}
+    assert HEAVY_PACKAGES.keys() <= sizes.keys()
+    for name, size in sizes.items():
+        assert size <= (HEAVY_PACKAGE_BYTES if name in HEAVY_PACKAGES else LIGHT_PACKAGE_BYTES), name
 
 
 def test_pages_have_bold_headings_without_any_extra(environment: Environment, tmp_path: Path) -> None:

@@ -40,7 +40,8 @@ def test_a_threshold_is_read_back_and_lies_on_its_side(value: float, unit: str) 
     assert not exceeds(low.value, value)
     assert not exceeds(value, high.value)
     is_whole_long_unit = unit == "s" and value >= 13 * 60  # 20m, not 1170s
-    assert high.value - low.value <= value * (0.077 if is_whole_long_unit else 0.0101)
+    # They differ by one step: one of at least 13 long units, or one in the third digit.
+    assert not exceeds(high.value - low.value, value / (13 if is_whole_long_unit else 100))
 
 
 @pytest.mark.parametrize(

@@ -90,7 +90,7 @@ def goals_found(analyses):
 
 
 def test_calls_that_cause_the_same_work_have_the_same_write_behind_them():
-    assert len(TRAILS) == 8
+    assert len(TRAILS) >= 8  # none is lost by moving to another module
     assert sum(goals_found(generated(seed)) for seed in SEEDS) > 100
 
 

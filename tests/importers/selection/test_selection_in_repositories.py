@@ -285,14 +285,18 @@ def test_the_starter_describes_nothing_until_it_is_filled_in(archlint, repositor
 @pytest.mark.tier("ci")
 def test_the_first_screen_of_many_workloads_names_what_most_depend_on(archlint, repository):
     shared = "zone-of-the-long-named-shared-session-store-primary"
-    apps = {f"apps/a{n}.yaml": workload(f"app{n}", address=f"http://{shared}" if n < 12 else None) for n in range(40)}
-    repository({**apps, "store.yaml": workload(shared)})
-    result = archlint("check", "--from", "auto", ".", "--objective", "99.9%")
-    lines = result.out.splitlines()
-    first = next(at for at, line in enumerate(lines) if "LAW120" in line)
-    assert shared in lines[first + 1]
-    assert len(lines) <= 80
-    assert len(result.err.splitlines()) <= 4
+    line_counts = []
+    for count in (50, 100):  # each half is longer than any list in the report
+        addresses = {f"app{n:02}": f"http://{shared}" if n % 2 else None for n in range(count)}
+        apps = {f"apps/{name}.yaml": workload(name, address=address) for name, address in addresses.items()}
+        repository({**apps, "store.yaml": workload(shared)})
+        result = archlint("check", "--from", "auto", ".", "--objective", "99.9%")
+        lines = result.out.splitlines()
+        first = next(at for at, line in enumerate(lines) if "LAW120" in line)
+        assert shared in lines[first + 1]
+        assert result.err == ""
+        line_counts.append(len(lines))
+    assert line_counts[1] <= line_counts[0], "more workloads make the report longer"
 
 
 @pytest.mark.parametrize("line", ["password: hunter two", "password = hunter", "password: {{ .Values.x }} hunter"])
