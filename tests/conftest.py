@@ -83,5 +83,5 @@ def wheel(tmp_path_factory: pytest.TempPathFactory) -> Path:
 @pytest.fixture
 def nothing_read(monkeypatch: pytest.MonkeyPatch) -> None:
     """As in a new process: no built-in knowledge has been read. Other tests keep what they have."""
-    for name in ("_built_in_technology", "_load_blocks", "_load_laws", "_load_failure_rates"):
+    for name in ("_built_in_technology", "_load_blocks", "_load_laws", "_load_failure_rates", "_shared_catalogue"):
         monkeypatch.setattr(catalogue, name, cache(getattr(catalogue, name).__wrapped__))

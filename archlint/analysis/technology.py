@@ -143,6 +143,7 @@ def _as_managed(engine: Running, service: Running) -> Running:
     return engine._replace(slug=service.slug, lineage=(service.slug, engine.slug))
 
 
+@once
 def known_technology(component: Component) -> Technology | None:
     """Return the catalogue's facts about the technology as the component runs it, or None."""
     running_as = running(component)
@@ -374,9 +375,9 @@ def release_of(component: Component) -> tuple[int, ...] | None:
 
 @cache
 def _built_in_catalogue() -> Catalogue:
-    from archlint.knowledge.catalogue import Catalogue
+    from archlint.knowledge.catalogue import catalogue_with
 
-    return Catalogue()
+    return catalogue_with()
 
 
 def slug_of(component: Component) -> str:

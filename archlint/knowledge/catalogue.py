@@ -6,7 +6,7 @@ The code that reads them is imported on first use too, so a manifest that names 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache, cached_property, reduce
 from os.path import lexists
 from pathlib import Path
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from archlint.knowledge.running import Names, Variants
     from archlint.knowledge.technology import Limit, Technology
 
-__all__ = ["SLUG", "Catalogue", "CatalogueError"]
+__all__ = ["SLUG", "Catalogue", "CatalogueError", "catalogue_with"]
 
 SLUG = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*")
 
@@ -217,7 +217,9 @@ class Catalogue:
     @property
     def capacities(self) -> tuple[Capacity, ...]:
         """Return how much one unit of each technology serves, as ranges for a first sizing."""
-        return self._planning.capacities
+        from archlint.knowledge.planning.building import built_in_capacities
+
+        return self._planning.capacities if self._custom_prices else built_in_capacities()
 
     @property
     def latencies(self) -> Mapping[str, Latency]:
@@ -348,7 +350,17 @@ class Catalogue:
         return next((f"; did you mean `{name}`?" for name in names if name != slug), "")
 
 
+def catalogue_with(folders: Sequence[Path] = (), prices: Sequence[Path] = ()) -> Catalogue:
+    """Return a new catalogue with an organisation's files, which may change, or else the shared built-in one."""
+    return Catalogue(folders, prices) if folders or prices else _shared_catalogue()
+
+
 # Built-in files do not change while archlint runs: all catalogues of a process share what was read of them.
+
+
+@cache
+def _shared_catalogue() -> Catalogue:
+    return Catalogue()
 
 
 @cache

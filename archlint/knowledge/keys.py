@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
-from functools import lru_cache
+from collections.abc import Iterable, Iterator, Sequence
+from functools import cached_property, lru_cache
 from typing import Literal
 
 from archlint.knowledge.conditions import VersionRange
@@ -90,3 +90,28 @@ def spellings(name: str, variables: Iterable[str]) -> Iterator[str]:
     for prefix in variables:
         if name.startswith(prefix) and len(name) > len(prefix):
             yield plain(name[len(prefix) :])
+
+
+class KeyIndex:
+    """Finds a technology's configuration keys by name. If several keys match, the first wins."""
+
+    def __init__(self, keys: Iterable[Key], variables: Sequence[str]) -> None:
+        self._keys = tuple(keys)
+        self._variables = variables
+        self._positions: dict[str, int] = {}
+        for position, key in enumerate(self._keys):
+            for name in (key.key, *key.names):
+                self._positions.setdefault(name, position)
+
+    @cached_property
+    def _plain_positions(self) -> dict[str, int]:
+        # In reverse, so that the first key with a plain name replaces the later ones.
+        return {plain(name): position for name, position in reversed(self._positions.items())}
+
+    def find(self, name: str) -> Key | None:
+        """Return the key of this name, spelt exactly or in another way; None if there is none."""
+        if name in self._positions:
+            return self._keys[self._positions[name]]
+        known = self._plain_positions
+        positions = [known[spelling] for spelling in spellings(name, self._variables) if spelling in known]
+        return self._keys[min(positions)] if positions else None

@@ -16,7 +16,7 @@ from archlint.knowledge.conditions import Setting as Setting
 from archlint.knowledge.conditions import VersionRange as VersionRange
 from archlint.knowledge.conditions import first_release
 from archlint.knowledge.guarantees import Guarantee
-from archlint.knowledge.keys import Key, plain, spellings
+from archlint.knowledge.keys import Key, KeyIndex
 from archlint.knowledge.measures import MEASURES, UNITS, Measure
 from archlint.knowledge.plans import Plans
 from archlint.knowledge.source import Confidence, Provenance
@@ -429,14 +429,7 @@ class Technology(NamedTuple):
 
     def key_named(self, name: str) -> Key | None:
         """Return the configuration key of this name, spelt exactly or in another way; None if there is none."""
-        keys = (*self.settings, *self.keys())
-        exact = next((key for key in keys if name == key.key or name in key.names), None)
-        if exact is not None:
-            return exact
-        name_spellings = tuple(spellings(name, self.variables))
-        return next(
-            (key for key in keys if any(plain(key_name) in name_spellings for key_name in (key.key, *key.names))), None
-        )
+        return index_keys(self).find(name)
 
     def key_in_version(self, key: str, version: str | None) -> str:
         """Return the name under which a server of this version knows a configuration key."""
@@ -567,6 +560,11 @@ class Technology(NamedTuple):
             if not limit.if_set
             if limit.provenance == "source" or limit.id not in sourced_ids
         )
+
+
+def index_keys(technology: Technology) -> KeyIndex:
+    """Return an index of all the technology's configuration keys, for looking up several names."""
+    return KeyIndex((*technology.settings, *technology.keys()), technology.variables)
 
 
 def _for_plan(limits: tuple[Limit, ...], plan: str | None) -> list[Limit]:

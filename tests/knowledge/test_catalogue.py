@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from archlint.knowledge.catalogue import Catalogue, CatalogueError
+from archlint.knowledge.catalogue import Catalogue, CatalogueError, catalogue_with
 
 OWN = """\
 slug: etcd
@@ -155,3 +155,9 @@ def test_hostile_content_is_refused(content: bytes, message: str, tmp_path: Path
 def test_extensions_are_left_alone(tmp_path: Path) -> None:
     text = "slug: abacus\nname: A\nkinds: [cache]\nx-owner: {team: beads}\n"
     assert own_folder(tmp_path, text, "abacus").technology("abacus") is not None
+
+
+def test_runs_share_a_catalogue_only_without_files_of_their_own(tmp_path: Path) -> None:
+    assert catalogue_with() is catalogue_with()
+    assert catalogue_with([tmp_path]) is not catalogue_with([tmp_path])
+    assert catalogue_with(prices=[tmp_path / "prices.yaml"]) is not catalogue_with()

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from archlint.knowledge.catalogue import Catalogue, CatalogueError
+from archlint.knowledge.keys import Key, KeyIndex
 
 LAMP = """\
 slug: lamp
@@ -56,3 +57,11 @@ def test_a_unit_that_does_not_exist_is_refused(tmp_path):
     (tmp_path / "lamp.yaml").write_text(LAMP.replace("unit: min", "unit: moons"), encoding="utf-8")
     with pytest.raises(CatalogueError, match="invalid value `moons` for `unit`"):
         Catalogue([tmp_path]).technology("lamp")
+
+
+def test_an_exact_name_wins_and_otherwise_the_first_key_that_matches() -> None:
+    keys = [Key("max_size"), Key("limit", names=("maxSize",)), Key("lamp_max_size")]
+    index = KeyIndex(keys, variables=("LAMP_",))
+    assert index.find("maxSize") == keys[1]
+    assert index.find("MAX-SIZE") == keys[0]
+    assert index.find("LAMP_MAX_SIZE") == keys[0]

@@ -77,3 +77,7 @@ def test_each_part_of_a_volume_has_the_price_of_its_tier(gb: float, usd: float) 
 def test_a_setting_changes_the_prices_of_aurora() -> None:
     usd = {one.item: one.under(["aurora-iopt1"]).usd for one in KNOWN.prices.of("aurora")}
     assert [usd["db.r6g.large"], usd["Aurora storage"], usd["Aurora I/O"]] == pytest.approx([0.338, 0.225, 0])
+
+
+def test_the_capacities_read_alone_are_all_built_in_capacities() -> None:
+    assert KNOWN.capacities == planning_data().capacities

@@ -53,11 +53,13 @@ class StatedSettings:
 def _index_settings(stated: Mapping[str, Value], technology: Technology) -> Mapping[str, Setting]:
     """Return the declared settings under every key and spelling that they may mean."""
     from archlint.knowledge.keys import spellings
+    from archlint.knowledge.technology import index_keys
 
+    catalogue_keys = index_keys(technology)
     # A setting under its own key wins over one under another name.
     by_key = {name: Setting(name, value) for name, value in stated.items()}
     for name, key, value in with_options(stated):
-        catalogue_key = technology.key_named(key)
+        catalogue_key = catalogue_keys.find(key)
         # An alias may count in a different unit than the key that it stands for.
         unit = catalogue_key.unit if catalogue_key is not None and key != catalogue_key.key else None
         setting = Setting(name, value, unit)

@@ -6,7 +6,7 @@ A built-in Fix is not searched: its own words hold no credential. The values tha
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Sequence
-from functools import partial
+from functools import cache, partial
 from itertools import chain
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
@@ -46,7 +46,7 @@ def hiding_secrets_of(data: object) -> Hide:
     from archlint.manifest.text.public_names import texts_in
 
     replacements = {}
-    for value in set(texts_in(data, names_a_secret)):
+    for value in set(texts_in(data, cache(names_a_secret))):  # most keys occur many times
         for secret in credentials_in(value):
             replacements[value] = without_credentials(value)
             # A password such as `postgres` is also an ordinary word, and masking it in a sentence would reveal it.

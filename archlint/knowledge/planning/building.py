@@ -32,7 +32,7 @@ class Planning:
 
 def planning_data(custom_files: Iterable[Path] = ()) -> Planning:
     """Return the built-in prices, capacities and latencies, overridden by custom files. The last file wins."""
-    files = [*_built_in_files(), *(_read_planning_file(file) for file in custom_files)]
+    files = [*map(_built_in_file, BUILT_IN), *(_read_planning_file(file) for file in custom_files)]
     return Planning(
         PriceList(price for file in files for price in file.prices),
         tuple({capacity.key: capacity for file in files for capacity in file.capacities}.values()),
@@ -46,6 +46,11 @@ def planning_data(custom_files: Iterable[Path] = ()) -> Planning:
     )
 
 
+def built_in_capacities() -> tuple[Capacity, ...]:
+    """Return the built-in capacities without reading the much longer price files."""
+    return _built_in_file(_FOLDER / "capacities.yaml").capacities
+
+
 class _PlanningFile(NamedTuple):
     prices: tuple[Price, ...]
     capacities: tuple[Capacity, ...]
@@ -54,9 +59,9 @@ class _PlanningFile(NamedTuple):
 
 
 @cache
-def _built_in_files() -> tuple[_PlanningFile, ...]:
-    """Return the contents of the built-in files. They are read once, because a design uses many catalogues."""
-    return tuple(_read_planning_file(file, built_in=True) for file in BUILT_IN)
+def _built_in_file(file: Path) -> _PlanningFile:
+    """Return the contents of a built-in file. It is read once, because a design uses many catalogues."""
+    return _read_planning_file(file, built_in=True)
 
 
 def _read_planning_file(file: Path, *, built_in: bool = False) -> _PlanningFile:
