@@ -11,7 +11,6 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING, Literal, TypeAlias
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.cascades.paths import FailingPaths
 from archlint.analysis.load.consumers import CatchUp, active_consumers, keeps_order, parallelism
 from archlint.analysis.load.partitions.hot_keys import partitions_of
 from archlint.analysis.load.topics.inflow import TopicInflow
@@ -27,7 +26,6 @@ from archlint.analysis.primitives.deliveries import deliveries_of, lease_of, usu
 from archlint.analysis.primitives.messages import expiry_of, keeps_expired
 from archlint.analysis.requests.units import flows_into
 from archlint.analysis.technology import behaves, dead_letters_at, runs
-from archlint.analysis.throttling import drain_of
 from archlint.analysis.timing.library_defaults import default_retry_period, worker_default
 from archlint.analysis.timing.retries import time_of_deliveries
 from archlint.analysis.usage.consumers import consumer_usage
@@ -134,6 +132,8 @@ def _blocks_partitions(consume: Consume, topic: Topic, answers: FailureRates) ->
     """Return whether some messages fail on every attempt, and so hold up all those behind them."""
     if not partitions_of(topic) or not keeps_order(topic, consume.consumer):
         return False
+    from archlint.analysis.cascades.paths import FailingPaths
+
     paths = FailingPaths(answers)
     for flow in (None, *flows_into(consume)):  # None stands for messages of no particular flow
         failure_path = paths.below(answers.message_root(consume, flow))
@@ -173,6 +173,8 @@ def unhandled(
     # Catching up is only estimated for a complete stop, and if the throughput of the consumers is reliably known.
     keeps_up = catch_up = limited_by = None
     if has_backlog and rate and share >= 1 and group is not None and group.basis.proves_room:
+        from archlint.analysis.throttling import drain_of
+
         drain = drain_of(consume, analyses, at_peak=True)
         keeps_up = drain.keeps_up
         limited_by = None if drain.limited_by is consume.consumer else drain.limited_by

@@ -41,7 +41,6 @@ from archlint.engine import exit_codes
 from archlint.files.errors import NoManifestError, UsageError
 from archlint.files.hook import is_hook, is_push
 from archlint.files.tree import DISK
-from archlint.knowledge.dates import OLD_DATA
 from archlint.manifest.field_paths import route_below
 from archlint.notes import Note
 from archlint.phrases import counted
@@ -458,6 +457,8 @@ def _write_reports(
 ) -> None:
     """Write the report to each output file and to standard output, and its notes and faults to standard error."""
     if file_options.quiet:
+        from archlint.knowledge.dates import OLD_DATA
+
         report = replace(report, note_records=tuple(note for note in report.note_records if note.kind != OLD_DATA))
     show_notes(_notes_to_show(report, format))
     for output in outputs:

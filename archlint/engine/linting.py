@@ -11,12 +11,8 @@ from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.findings.results import Report
 from archlint.engine.findings.scope import group_by_system
 from archlint.engine.live.drafts import Drafts
-from archlint.engine.questions.ranking import Questions
 from archlint.engine.registry.registry import Registry
 from archlint.engine.reporting.building import build_report
-from archlint.engine.reporting.possible_fixes import with_possible_fixes
-from archlint.engine.reporting.uncompared_ceilings import uncompared_ceilings, unknown_limits
-from archlint.engine.reporting.unused_components import with_offers_as_info
 from archlint.engine.request import Request
 from archlint.engine.running.mentions import may_accept_findings
 from archlint.engine.running.outcomes import Outcomes
@@ -28,7 +24,7 @@ from archlint.engine.trials import LinkedManifests, TrialScope, analyses_without
 from archlint.files.discovery import Source
 from archlint.files.errors import UsageError
 from archlint.files.log import stage
-from archlint.knowledge.catalogue import Catalogue, CatalogueError
+from archlint.knowledge.catalogue import Catalogue, CatalogueError, catalogue_with
 from archlint.manifest.field_paths import first_key
 from archlint.manifest.models import SECTIONS
 from archlint.notes import Note
@@ -81,6 +77,9 @@ def check_linked(
     With `only`, just the systems of these files are checked; the others are context. A `trial` does not check the
     objects and resources of deployment files.
     """
+    from archlint.engine.reporting.possible_fixes import with_possible_fixes
+    from archlint.engine.reporting.unused_components import with_offers_as_info
+
     checked = linked.as_checked(settings_of, registry)
     analyses = linked.analyses
     systems = [system for system in analyses.systems.values() if only is None or system.document.name in only]
@@ -134,6 +133,8 @@ def _add_caveats(
     report: Report, systems: Sequence[System], linked: LinkedManifests, settings_of: SettingsOf, registry: Registry
 ) -> Report:
     """Add notes on manifest text that has no effect, the limits that weren't checked, and facts that have a date."""
+    from archlint.engine.reporting.uncompared_ceilings import uncompared_ceilings, unknown_limits
+
     report = report.with_notes(_notes_on_blocks(linked, registry))
     report = report.with_notes(_notes_on_swallowed_answers(linked))
     own_systems = [system for system in systems if not system.is_other]
@@ -202,6 +203,8 @@ def _live_systems(
 
 def _add_questions(report: Report, outcomes: Outcomes, linked: LinkedManifests, settings_of: SettingsOf) -> Report:
     """Return the report with the questions for fields that checks need and the manifests do not set."""
+    from archlint.engine.questions.ranking import Questions
+
     analyses = linked.analyses
     documents = {file.document.name: file.document for file in linked.files}
     trials = partial(answer_trials, report, documents.__getitem__, analyses.knowledge, settings_of)
@@ -251,7 +254,7 @@ def answer_trials(
 
 def load_catalogue(request: Request) -> Catalogue:
     """Return the catalogue with the organisation's technologies and prices. Raises UsageError if any is invalid."""
-    catalogue = Catalogue(request.technologies, request.prices)
+    catalogue = catalogue_with(request.technologies, request.prices)
     try:
         catalogue.verify()
     except CatalogueError as error:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from types import ModuleType
+from typing import TYPE_CHECKING
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES
 from archlint.engine.findings.results import Fault
@@ -18,11 +19,13 @@ from archlint.engine.registry.plugins import (
 from archlint.engine.registry.registry import Registry
 from archlint.engine.running.deferral import deferred_checks
 from archlint.extension import Extension
-from archlint.files.files import Files
 from archlint.files.tree import DISK
 from archlint.plugin import Check
 from archlint.records import dataclass, field
 from archlint.version import BUILT_IN
+
+if TYPE_CHECKING:
+    from archlint.files.files import Files
 
 
 def load_registry(

@@ -8,7 +8,6 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from archlint.engine.configuration.settings import CommandLine, SettingsFinder, verify, verify_required_plugins
 from archlint.engine.findings.other_systems import NO_OTHERS, OtherSystems
 from archlint.engine.registry.selection import Layer, split_selectors, validate_selectors
 from archlint.engine.running.time_limit import CHECK_TIMEOUT
@@ -18,6 +17,7 @@ from archlint.records import dataclass, field, replace
 
 if TYPE_CHECKING:
     from archlint.engine.configuration.search import Configurations
+    from archlint.engine.configuration.settings import SettingsFinder
     from archlint.engine.registry.registry import Registry
     from archlint.files.gitignore import Rules
     from archlint.files.inventory import ProductionPair
@@ -169,6 +169,8 @@ def settings_finder(request: Request, registry: Registry) -> SettingsFinder:
 
     Raises UsageError if the command line names an unknown selector or profile, or if a required plugin is missing.
     """
+    from archlint.engine.configuration.settings import CommandLine, SettingsFinder, verify, verify_required_plugins
+
     if request.configurations is not None:
         verify_required_plugins(request.configurations.of_run(), registry)
     layer = Layer(

@@ -21,7 +21,6 @@ from archlint.engine.teams.links import all_stand_alone
 from archlint.engine.texts import names_of, read_sources
 from archlint.engine.trials import LinkedManifests
 from archlint.files.discovery import NoteCallback, ignore_note, is_manifest, may_cite_code, repository_paths, shown_path
-from archlint.files.files import Files
 from archlint.files.live_manifests import is_live
 from archlint.files.starter import is_starter
 from archlint.knowledge.dates import OLD_DATA, note_on_age
@@ -37,6 +36,7 @@ if TYPE_CHECKING:
     from archlint.engine.registry.registry import Registry
     from archlint.engine.suppression.baseline import Baseline
     from archlint.files.discovery import Source
+    from archlint.files.files import Files
 
 __all__ = ["Request", "check_sources", "exit_code", "names_of", "run", "settings_finder"]
 

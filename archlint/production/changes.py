@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Collection, Hashable, Iterable, Sequence
 from functools import cache, cached_property
-from typing import Generic, TypeVar
+from typing import TYPE_CHECKING, Generic, TypeVar
 
 from archlint.production.certainty import Guess
 from archlint.production.identity import KUBERNETES, TERRAFORM, Address, trail, without_image_tag
@@ -16,8 +16,10 @@ from archlint.production.parts import UNKNOWN_TEXT
 from archlint.production.resources import Resource
 from archlint.production.traffic import TrafficChange
 from archlint.production.values import plain
-from archlint.production.workloads import Workload
 from archlint.records import dataclass, replace
+
+if TYPE_CHECKING:
+    from archlint.production.workloads import Workload
 
 T = TypeVar("T", bound=Object | Resource | Inputs, covariant=True)
 

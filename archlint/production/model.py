@@ -7,22 +7,22 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.production.certainty import GUESS, Guess
-from archlint.production.charts import RenderedChart
 from archlint.production.identity import Address, Move
 from archlint.production.inputs import Inputs, RootVariables
 from archlint.production.links import Links
-from archlint.production.monitoring import Monitoring
 from archlint.production.objects import Object, Objects
 from archlint.production.parts import Origin, Part
-from archlint.production.programs import Program
 from archlint.production.resources import Resource
 from archlint.production.values import Value
-from archlint.production.workloads import Selecting, Workload, services_of
 from archlint.records import dataclass, field
 
 if TYPE_CHECKING:
+    from archlint.production.charts import RenderedChart
     from archlint.production.data_directories import DataDirectory
+    from archlint.production.monitoring import Monitoring
+    from archlint.production.programs import Program
     from archlint.production.provenance import Provenance
+    from archlint.production.workloads import Selecting, Workload
 
 WAY_THROUGH_CALLS = "x-archlint-calls"
 """The key of an object that a module of Terraform deploys. Its items stand at the calls, and at the module's block."""
@@ -184,6 +184,8 @@ class Production:
     def services_to(self, workload: Workload) -> list[Selecting]:
         """Return the Services that select a workload, each with all workloads that it selects."""
         if self._services is None:
+            from archlint.production.workloads import services_of
+
             self._services = services_of(self.objects, self.workloads)
         return self._services.get(workload, [])
 

@@ -8,10 +8,7 @@ from typing import TYPE_CHECKING
 from archlint.phrases import as_sentence, counted, listed, listed_names
 from archlint.plugin import ERROR, INFO, WARNING
 from archlint.report.comment_heading import NO_FINDINGS_IN
-from archlint.report.findings.changed_files import unchecked_file_lines, unused_lines
-from archlint.report.findings.not_checked import HEADING, missing_field_lines, not_checked_line
 from archlint.report.style import paint, visible, wrapped, wrapped_line
-from archlint.report.verdict import verdict_of
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Fault, Report, Summary
@@ -31,6 +28,8 @@ def footer(report: Report, options: RenderOptions, *, wraps: bool = False) -> st
     faults = [paint(line, "error", options.color) for line in lines_of(*map(fault_line, report.faults))]
     if options.quiet:
         return "".join(f"{line}\n" for line in faults)
+    from archlint.report.verdict import verdict_of
+
     summary = report.summary
     # Without these counts, "Passed" would seem to contradict the findings above it.
     counts = severity_counts(summary) + advice_suffix(summary.advice) if summary.advice else ""
@@ -60,6 +59,7 @@ def _change_lines(report: Report) -> list[str]:
     """Return the summary of the change, if the run compares two revisions."""
     if report.since is None:
         return []
+    from archlint.report.findings.changed_files import unchecked_file_lines, unused_lines
     from archlint.report.findings.gate_summary import change_lines, headline
 
     return [
@@ -118,6 +118,8 @@ def unread_system_lines(report: Report) -> Iterator[str]:
 
 def all_notes(report: Report) -> list[str]:
     """Return the report's notes and the notes of its closing lines, for formats without closing lines."""
+    from archlint.report.findings.changed_files import unused_lines
+
     notes = [*report.notes, *other_system_lines(report), *unused_lines(report)]
     return [*notes, *origin_audit_lines(report), *uncompared_lines(report), *inventory_lines(report)]
 
@@ -175,6 +177,8 @@ def scope_line(report: Report) -> str:
 
 def not_checked_lines(report: Report, options: RenderOptions) -> list[str]:
     """Return a summary of what was not checked, or with `show_unknown` the missing fields of each component."""
+    from archlint.report.findings.not_checked import HEADING, missing_field_lines, not_checked_line
+
     entries = missing_field_lines(report) if options.show_unknown else []
     if entries:
         return [f"{HEADING}:", *(line for entry in entries for line in wrapped(entry, options.columns, "  ", "    "))]

@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import TYPE_CHECKING
 
-from archlint.checks.changes.cuts import Cut, cut_by_deletion, cut_values
-from archlint.checks.changes.queue_names import AbandonedQueue, HalfRename, abandoned_queues, half_renames
-from archlint.checks.changes.value_words import edit_in_words, key_in_words
 from archlint.plugin import INFO, Trait, check, either
 from archlint.production.changes import Revisions
 from archlint.production.edited_fields import EditedField
 from archlint.production.findings import FileFinding
 from archlint.production.naming import name_address, name_list
+
+if TYPE_CHECKING:
+    from archlint.checks.changes.cuts import Cut
+    from archlint.checks.changes.queue_names import AbandonedQueue, HalfRename
 
 _LOWER_LIMITS = {
     "capacity": "the remaining capacity can handle peak load",
@@ -143,6 +145,9 @@ def _field_finding(field: EditedField) -> FileFinding:
 
 
 def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
+    from archlint.checks.changes.cuts import cut_by_deletion, cut_values
+    from archlint.checks.changes.queue_names import abandoned_queues, half_renames
+
     yield from map(_cut_finding, cut_values(revisions))
     yield from map(_half_rename_finding, half_renames(revisions))
     yield from map(_abandoned_queue_finding, abandoned_queues(revisions))
@@ -194,6 +199,8 @@ def _abandoned_queue_finding(queue: AbandonedQueue) -> FileFinding:
 
 
 def _cut_finding(cut: Cut) -> FileFinding:
+    from archlint.checks.changes.value_words import edit_in_words, key_in_words
+
     value = cut.value
     edit = edit_in_words(cut.address, value)
     lowers_limit = cut.name in _LOWER_LIMITS

@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from typing import TYPE_CHECKING
 
-from archlint.checks.changes import guarded
-from archlint.checks.changes.value_words import edit_in_words, key_in_words
-from archlint.checks.changes.weakenings import Weakening, provides_safeguard, weakenings
 from archlint.plugin import WARNING, Trait, Unknown, check
 from archlint.production.changes import Revisions, traffic_of
 from archlint.production.edited_fields import EditedField
@@ -15,8 +13,9 @@ from archlint.production.identity import COMPOSE, TERRAFORM
 from archlint.production.naming import name_address, short_list
 from archlint.production.objects import Object
 from archlint.production.resources import Resource
-from archlint.production.safeguards import NONE, SET, type_of, weakened_safeguard
-from archlint.production.stores import store_at
+
+if TYPE_CHECKING:
+    from archlint.checks.changes.weakenings import Weakening
 
 HARMS = {
     "copies": "a single failure takes it down",
@@ -143,6 +142,7 @@ def _summary(key: str, owner: str) -> str:
 
 def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
     from archlint.checks.changes.unknown_safeguards import edited_unknown_safeguards
+    from archlint.checks.changes.weakenings import weakenings
 
     for thing in revisions.deleted:
         yield from _deleted_safeguard_findings(thing, revisions)
@@ -161,6 +161,8 @@ def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
 
 
 def _weakening_finding(weakening: Weakening, revisions: Revisions) -> FileFinding:
+    from archlint.checks.changes.value_words import edit_in_words, key_in_words
+
     value = weakening.value
     address = weakening.address
     name = key_in_words(value)
@@ -193,6 +195,9 @@ def _deleted_safeguard_findings(guard: Object | Resource, revisions: Revisions) 
     if isinstance(guard, Resource) and guard.address.format == COMPOSE:
         yield from _lost_volume_findings(guard, revisions)
         return
+    from archlint.checks.changes import guarded
+    from archlint.production.safeguards import NONE, SET, type_of, weakened_safeguard
+
     # safeguards.tsv lists a deletion as its type changing from "set" to "none".
     safeguard = weakened_safeguard([type_of(guard.address)], before=SET, after=NONE)
     if safeguard is None or guarded.may_remain(guard, revisions):
@@ -243,6 +248,8 @@ def _exposed_objects(guard: Object, revisions: Revisions) -> list[Object]:
     """
     if guard.plain_kind.endswith(("Backup", "Snapshot")) and not guard.spec["schedule"]:  # one run, not a schedule
         return []
+    from archlint.checks.changes import guarded
+
     after = revisions.after
     still_protected = set()
     for other_guard in after.objects.of(guard.kind):
@@ -259,6 +266,8 @@ def _exposed_resources(guard: Resource, safeguard: str, revisions: Revisions) ->
     is_suspended = guard.at("versioning_configuration", "status").text() not in (None, "Enabled")
     if is_suspended or guard.type.endswith("_snapshot"):
         return []  # suspended versioning and a one-off snapshot give no ongoing protection
+    from archlint.checks.changes import guarded
+
     if guarded.is_replaced(guard, revisions):
         return []
     remaining = guarded.remaining_resources(guard, revisions) or []
@@ -267,8 +276,12 @@ def _exposed_resources(guard: Resource, safeguard: str, revisions: Revisions) ->
         if not notifies:
             return []
         return [resource for resource in remaining if not resource.type.endswith(_NOTIFICATION_TYPES)]
+    from archlint.production.stores import store_at
+
     # A backup selection refers to its plan and role as well as its stores, and only to those if it selects by tag.
     stores = [resource for resource in remaining if store_at(resource.address)]
     if not stores:
         return remaining
+    from archlint.checks.changes.weakenings import provides_safeguard
+
     return [store for store in stores if not provides_safeguard(store.body.part, safeguard)]

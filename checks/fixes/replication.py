@@ -13,7 +13,6 @@ from archlint.analysis.replication.topology import Topology, topology_of
 from archlint.analysis.settings.stated_settings import StatedSettings
 from archlint.analysis.technology import behaves, key_in_version_of, known_technology, runs, states_technology
 from archlint.checks.fixes.replica_counts import edit_instances
-from archlint.checks.fixes.spare_replicas import edit_copies
 from archlint.checks.fixes.zone_lists import zones_to_state
 from archlint.fix import joined, manual_step
 from archlint.plugin import (
@@ -167,6 +166,8 @@ def _separate_standby(store: Component) -> Component | None:
 
 def _spare_for_majority(store: Component) -> Remedy:
     """Return the sentence that adds a replica if a majority would need them all, without a full stop; or ""."""
+    from archlint.checks.fixes.spare_replicas import edit_copies
+
     if arbiters_of(store):
         voters = stated(store.spec, "replication.voters")
         return ". First replace each arbiter with a data-bearing member" + edit_copies(store, voters)

@@ -8,7 +8,6 @@ from __future__ import annotations
 import math
 from collections.abc import Callable
 
-from archlint.analysis.formulas.skew import keys_for_even_partitions
 from archlint.analysis.formulas.thresholds import NEAR, round_down
 from archlint.analysis.load.partition_keys import Key, key_of
 from archlint.analysis.load.partitions.busiest_units import BusiestUnit, Relief, is_keyed_by_prefix
@@ -177,6 +176,8 @@ def _split_statement(hotspot: Hotspot) -> tuple[int, Remedy]:
     parts = relief.parts * current_parts
     distinct_values = key.values
     if distinct_values and relief.count:
+        from archlint.analysis.formulas.skew import keys_for_even_partitions
+
         # A key with few values needs more parts to fill all partitions evenly.
         parts = max(parts, math.ceil(keys_for_even_partitions(relief.count) / distinct_values))
     if key.is_of_index:

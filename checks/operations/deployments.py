@@ -13,7 +13,6 @@ from archlint.analysis.settings.meanings import switch_for
 from archlint.checks.findings.assumed_harm import assume_outage_matters
 from archlint.checks.fixes.schedulers import lock_for_rolling_deploys
 from archlint.checks.fixes.settings import in_manifest
-from archlint.checks.operations.probe_fields import field_of_probe
 from archlint.name_words import words_of_name
 from archlint.plugin import (
     INFO,
@@ -302,6 +301,8 @@ def rollout_without_health_check(service: Service, analyses: Analyses) -> Iterat
 
     statement = in_manifest(service, "health_check: {kind: readiness, deep: false}")
     if probes:
+        from archlint.checks.operations.probe_fields import field_of_probe
+
         statement = in_manifest(service, "port_only: false", field_of_probe(service, probes[0]))
     yield Finding(
         at=service,

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.cascades.loss import hanging_share
 from archlint.analysis.load.instances import fewest
 from archlint.analysis.operations.probes import balancers_of
 from archlint.analysis.replication.rotation import has_no_probe, stays_in_rotation
@@ -66,6 +65,8 @@ def hung_instance_stays_in_rotation(service: Service, analyses: Analyses) -> Ite
     count = need(service, fewest(service))
     if not stays_in_rotation(service, count):
         return
+    from archlint.analysis.cascades.loss import hanging_share
+
     share = hanging_share(service, hung=1, count=count)
     yield Finding(
         at=service,

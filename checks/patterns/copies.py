@@ -5,7 +5,6 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.lost_writes import lag_of
 from archlint.analysis.formulas.quorums import majority
-from archlint.analysis.replication.consistency_levels import level_of, stated_levels
 from archlint.analysis.replication.counts import replication_of
 from archlint.analysis.replication.failover import fails_over_itself
 from archlint.analysis.settings.configuration import named_setting
@@ -327,6 +326,8 @@ def read_repair_without_versions(store: Datastore, analyses: Analyses) -> Iterat
 
 def _copies_read(store: Datastore, analyses: Analyses) -> int:
     """Return the number of replicas that a read of the store asks, or 1 if no level or quorum is known."""
+    from archlint.analysis.replication.consistency_levels import level_of, stated_levels
+
     has_levels = behaves(store, "has-consistency-levels")
     copies = replication_of(store).most_copies or 1
     level = level_of(store, "read", stated_levels(store, analyses) if has_levels else {}, copies)

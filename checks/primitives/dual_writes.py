@@ -22,7 +22,6 @@ from archlint.analysis.primitives.joint_writes import (
     writes_with,
 )
 from archlint.analysis.primitives.message_loss import is_disposable, is_of_best_effort_flows, must_be_kept
-from archlint.analysis.primitives.side_work import starts_only_side_work
 from archlint.analysis.primitives.unsafe_writes import keys_of_consumers
 from archlint.analysis.requests.graph import shared_graph
 from archlint.analysis.requests.kinds import calls_of_message
@@ -441,6 +440,8 @@ def _grade_lost_message(publish: Publish, analyses: Analyses, *, is_certain: boo
     if _needs_guarantee(publish):
         severity = ERROR if is_certain and not _only_refreshes(publish.topic) else WARNING
         return severity, ()
+    from archlint.analysis.primitives.side_work import starts_only_side_work
+
     if starts_only_side_work(publish, analyses.objectives):
         assumption = (
             "a missed notification, file or update is mostly harmless. If not, set `tier: critical` on the consumer"

@@ -47,7 +47,6 @@ from archlint.analysis.timing.retries import key_of
 from archlint.checks.findings.assumed_defaults import default_trait_if
 from archlint.checks.findings.assumed_harm import assume_duplicate_matters
 from archlint.checks.fixes.alternatives import ID_FROM_SENDER, disable_proxy_retries, quoted_on_each, with_alternative
-from archlint.checks.fixes.schedulers import advise_leader_lock, cause_of_scheduled_write, serves_requests
 from archlint.checks.primitives.intervals import show_every
 from archlint.fix import joined
 from archlint.phrases import listed, listed_names
@@ -571,6 +570,8 @@ def _timer_finding(call: Call, timer: Timer, shortfall: Shortfall | None) -> Fin
     if isinstance(caller, Job):
         one_runner = "Run the job on only one machine (" + quoted_edit("replicas: 1", caller) + ")."
     else:
+        from archlint.checks.fixes.schedulers import advise_leader_lock
+
         one_runner = advise_leader_lock(caller) + "."
     times = show(timer.instances, "times") if shortfall is None else "more than once"
     runners = show(timer.instances, "processes" if timer.in_processes else "instances")
@@ -593,6 +594,8 @@ def _timer_finding(call: Call, timer: Timer, shortfall: Shortfall | None) -> Fin
 
 def _deploy_finding(call: Call, timer: Timer, shortfall: Shortfall | None) -> Finding:
     """Return the finding for a write that the old and the new instance make on their timers during a deploy."""
+    from archlint.checks.fixes.schedulers import advise_leader_lock, serves_requests
+
     service = call.caller
     stop_first = "Stop the old instance first (" + quoted_edit("deploy: {strategy: recreate}", service) + ")"
     assumes = "the timer fires while both instances run"
@@ -615,6 +618,8 @@ def _deploy_finding(call: Call, timer: Timer, shortfall: Shortfall | None) -> Fi
 
 def _second_start_finding(call: Call, start: SecondStart, shortfall: Shortfall | None) -> Finding:
     """Return the finding for a write that is repeated when a job or timer runs a second time."""
+    from archlint.checks.fixes.schedulers import cause_of_scheduled_write
+
     runner = start.runner.label
     target = name_targets(call)
     if isinstance(start.runner, Job):

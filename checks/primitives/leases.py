@@ -12,7 +12,6 @@ from archlint.analysis.duplicates.timers import shortfall_between_runs
 from archlint.analysis.formulas.tail import quantiles_of, slowest_statistic
 from archlint.analysis.formulas.thresholds import NEAR, TAIL_MARGIN, at_least, exceeds, round_down, round_up
 from archlint.analysis.limits.measures.consumers import batch_of, declared_batch
-from archlint.analysis.limits.run_limits import run_limit
 from archlint.analysis.load.consumers import batch_of_size, may_batch, stated_batch
 from archlint.analysis.load.instances import is_function
 from archlint.analysis.load.rates.messages import may_be_for_batch
@@ -307,6 +306,8 @@ def _longest_run(consume: Consume, batch: Batch, analyses: Analyses) -> float:
     """Return the seconds after which the consumer's own time limit ends a batch, or infinity."""
     consumer = consume.consumer
     if is_function(consumer):  # one invocation handles the whole batch
+        from archlint.analysis.limits.run_limits import run_limit
+
         limit = run_limit(consumer, analyses.measures)
         return request_limit(consumer) if limit is None else limit.seconds
     # A worker's `timeout` limits each message, but that of a server only its requests.
@@ -727,6 +728,8 @@ def _stated_function_timeout(consumer: Component, analyses: Analyses) -> float |
 
     With `timeout: none`, that is the most that its platform allows.
     """
+    from archlint.analysis.limits.run_limits import run_limit
+
     limit = run_limit(consumer, analyses.measures)
     if limit is None:
         return None

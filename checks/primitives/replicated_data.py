@@ -18,9 +18,7 @@ from archlint.analysis.replication.writes import (
 )
 from archlint.analysis.settings.configuration import flag, named_setting, time
 from archlint.analysis.technology import behind_pooler, is_search_index, reached_by, runs
-from archlint.checks.fixes.primaries import from_primary, to_primary
 from archlint.checks.fixes.settings import set_settings
-from archlint.checks.fixes.spare_replicas import advise_spare_replica_first
 from archlint.checks.primitives.intervals import show_every
 from archlint.plugin import (
     ERROR,
@@ -132,6 +130,8 @@ def writes_to_replicas(call: Call, analyses: Analyses) -> Iterator[Finding]:
 def _replica_write_finding(call: Call, target: Component, primary: str) -> Finding:
     direct_targets = reached_by(call)
     if target in direct_targets:
+        from archlint.checks.fixes.primaries import to_primary
+
         field = "to" if direct_targets == [target] else "any_of"
         remedy = "Send this write to the primary (" + to_primary(call, target) + ")."
     else:
@@ -211,6 +211,8 @@ def lag_above_staleness(call: Call, analyses: Analyses) -> Iterator[Finding]:
             continue
         if stale.age is None or stale.age <= limit:
             continue
+        from archlint.checks.fixes.primaries import from_primary
+
         read_primary = f"Read from the primary when the lag is above {show(limit, 's')} (" + from_primary(stale) + ")."
         yield Finding(
             at=call,
@@ -540,6 +542,8 @@ def _early_ack_setting_findings(store: Datastore, allowed: float, analyses: Anal
 
 def _early_ack_finding(store: Datastore, gap: Missing, rpo: float) -> Finding:
     """Return the finding for a setting (`gap`) that acknowledges writes before they are durable."""
+    from archlint.checks.fixes.spare_replicas import advise_spare_replica_first
+
     consequence = gap.otherwise
     durable_settings = {str(gap.key): gap.fix, **gap.changes}
     message = f"'{store.label}' must not lose any writes (RPO 0), but with {gap.cause}, {consequence}"

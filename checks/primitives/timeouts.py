@@ -9,7 +9,6 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.background import may_be_late
 from archlint.analysis.cascades.held_slots import holds_a_slot, is_held_apart, requests_publishing
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.limits.run_limits import run_limit
 from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.load.overload.breakers import FEW
 from archlint.analysis.memo import once
@@ -21,7 +20,6 @@ from archlint.analysis.timing.proxies import longest_wait
 from archlint.analysis.timing.retry_policy import escapes_request_limit, request_limit, retries_timeouts
 from archlint.checks.findings.assumed_defaults import default_trait_if
 from archlint.checks.findings.citations import cite_limit
-from archlint.checks.fixes.bulkhead_sizes import limit_waiting
 from archlint.checks.fixes.outboxes import advise_outbox
 from archlint.checks.fixes.timeouts import timeout_advice
 from archlint.fix import joined
@@ -203,6 +201,8 @@ def _wait_summary(caller: str, wait: str, target: str) -> str:
 
 def _client_timeout_finding(call: Call, sdk_limit: Bound, analyses: Analyses) -> Finding:
     """Return the finding for a call with only its SDK's timeout. It is a question if the caller can wait that long."""
+    from archlint.analysis.limits.run_limits import run_limit
+
     retries = client_retries(call)
     attempts = retries.default.value if retries is not None and retries.setting is None else 1.0
     total_wait = sdk_limit.amount * float(attempts)
@@ -242,6 +242,8 @@ def _wait_limit_phrases(send: Call | Publish, analyses: Analyses) -> tuple[str, 
 
     A wait ends with the time limit of the function, or of the request that it is part of.
     """
+    from archlint.analysis.limits.run_limits import run_limit
+
     caller = send.owner
     function_limit = run_limit(caller, analyses.measures)
     in_request = (isinstance(send, Publish) or send.follows_request) and not escapes_request_limit(send)
@@ -301,6 +303,8 @@ def _remedy(call: Call, analyses: Analyses) -> Remedy:
     timeout = timeout_advice(analyses).first_timeout(call)
     if not _can_starve_others(call, analyses):
         return either(timeout)
+    from archlint.checks.fixes.bulkhead_sizes import limit_waiting
+
     concurrency = stated(call.caller.spec, "capacity.concurrency")
     tolerated_share_of_workers = FEW
     bulkhead = limit_waiting(call, int(tolerated_share_of_workers * concurrency), analyses)

@@ -17,7 +17,6 @@ from functools import cached_property
 from operator import attrgetter
 from typing import TYPE_CHECKING, Literal, TypeAlias
 
-from archlint.analysis.availability.cycles import Cycle, dependency_cycles
 from archlint.analysis.availability.domains import HOST, SOFTWARE, WIDE, Domain
 from archlint.analysis.availability.downtime import Budget, Failure, Failures, share_of_one_node, with_stated_recovery
 from archlint.analysis.availability.losses import Instance, Losses, Node, Together, Undecided
@@ -39,6 +38,7 @@ from archlint.records import dataclass, field, replace
 from archlint.system.elements import Cache, Component, Datastore, Dependency, External, Flow, System, given, stated
 
 if TYPE_CHECKING:
+    from archlint.analysis.availability.cycles import Cycle
     from archlint.knowledge.catalogue import Catalogue
 
 
@@ -287,6 +287,8 @@ class SingleFailures:
     @cached_property
     def cycles(self) -> tuple[Cycle, ...]:
         """Return the cycles of run-time dependencies, one for each group of components that reach each other."""
+        from archlint.analysis.availability.cycles import dependency_cycles
+
         return tuple(dependency_cycles(self.systems))
 
     @property

@@ -6,8 +6,8 @@ Values are differences from the healthy state: a declared load stays, plus what 
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from typing import TYPE_CHECKING
 
-from archlint.analysis.cascades.answers import FailureRates
 from archlint.analysis.load.overload.amplification import REPORTED
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.load.rates.propagation import Amount, RunningSum, Solution, Traffic, solve
@@ -17,6 +17,9 @@ from archlint.analysis.timing.balancers import attempts_through_balancers, balan
 from archlint.analysis.values import Known, Unknown
 from archlint.system.elements import Cache, Call, Component, Flow, Publish, System, given
 from archlint.system.implied_calls import ways_in
+
+if TYPE_CHECKING:
+    from archlint.analysis.cascades.answers import FailureRates
 
 LEAST = 1e-12
 """A share below this is rounding error."""

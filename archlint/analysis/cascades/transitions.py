@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import TYPE_CHECKING
 
 from archlint.analysis.availability.domains import primary_stands_in
 from archlint.analysis.cascades.cascade import Cascade, cascade, strained, uses_in
@@ -12,13 +13,15 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.load.rates.propagation import Amount, RunningSum
 from archlint.analysis.replication.failover import spreads_itself
-from archlint.analysis.timing.latency import Latencies
 from archlint.analysis.timing.proxies import has_standby, standbys
 from archlint.analysis.usage.consumers import consumer_usage, first_in_group
 from archlint.analysis.usage.resources import Shortage, before_and_after, usages
 from archlint.analysis.values import Known
 from archlint.records import replace
 from archlint.system.elements import Caller, Component, Dependency, Service, stated
+
+if TYPE_CHECKING:
+    from archlint.analysis.timing.latency import Latencies
 
 
 def failing_over(figures: OutageModel, end: Cascade) -> Iterator[Component]:

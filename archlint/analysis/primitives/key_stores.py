@@ -22,7 +22,6 @@ from archlint.analysis.protections.duplicates import (
     QUORUMS_MISS,
 )
 from archlint.analysis.protections.model import Shortfall
-from archlint.analysis.replication.consistency_levels import level_of, stated_levels
 from archlint.analysis.replication.members import keeps_writes_apart
 from archlint.analysis.settings.configuration import flag
 from archlint.analysis.technology import behaves, behind_pooler, reached_by, runs, served_at
@@ -128,6 +127,8 @@ def _quorums_miss(store: Datastore | Cache) -> bool:
     copies = replication_factor(store)
     if not isinstance(store, Datastore) or not copies or not behaves(store, "writes-on-every-node"):
         return False
+    from archlint.analysis.replication.consistency_levels import level_of, stated_levels
+
     try:
         levels = stated_levels(store, analyses=None)
     except Unknown:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable
+from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.thresholds import exceeds, fewest, quotient
 from archlint.analysis.load.consumers import (
@@ -19,7 +20,6 @@ from archlint.analysis.load.consumers import (
 from archlint.analysis.load.instances import greatest, is_function, possible_zones, rate_of_one
 from archlint.analysis.load.partitions.busiest_units import fewest_units, with_other_keys
 from archlint.analysis.load.partitions.hot_keys import can_have_hot_key, hot_key, partitions_of
-from archlint.analysis.load.partitions.lanes import Lane
 from archlint.analysis.load.plausibility import Assignment, EffectiveValue, believe
 from archlint.analysis.load.rate_limits import admitted, is_per_instance
 from archlint.analysis.load.rates.offered_load import Load
@@ -33,6 +33,9 @@ from archlint.analysis.usage.survivors import LARGEST_ZONE, ONE_INSTANCE, Instan
 from archlint.analysis.values import Known
 from archlint.records import replace
 from archlint.system.elements import Component, Consume, Service, given
+
+if TYPE_CHECKING:
+    from archlint.analysis.load.partitions.lanes import Lane
 
 NOTABLE_KEY = 0.1
 """The part of an average partition's load from which one key counts as hot."""

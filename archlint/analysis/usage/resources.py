@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Iterator
+from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.connections.callers import (
@@ -18,7 +19,6 @@ from archlint.analysis.load.connections.callers import (
 from archlint.analysis.load.instances import greatest, possible_zones, rate_of_one, scale
 from archlint.analysis.load.overload.waiting import places_of
 from archlint.analysis.load.rates.offered_load import Load
-from archlint.analysis.timing.latency import Latencies
 from archlint.analysis.timing.usual_times import slot_time_field, time_by_operations, usual_time
 from archlint.analysis.usage.capacities import peak_usages
 from archlint.analysis.usage.consumers import as_hot_partition, consumer_usage, first_in_group, worker_usage
@@ -28,6 +28,9 @@ from archlint.analysis.values import Known, lower_bound_sum
 from archlint.manifest.absent import present
 from archlint.records import NamedTuple, replace
 from archlint.system.elements import Call, Component, Consume, Network, Service, given, stated
+
+if TYPE_CHECKING:
+    from archlint.analysis.timing.latency import Latencies
 
 
 class Shortage(NamedTuple):

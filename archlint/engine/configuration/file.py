@@ -5,17 +5,19 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Iterable, Mapping
-from typing import Any, Literal
+from typing import TYPE_CHECKING, Any, Literal
 
 from archlint.engine.findings.manifest_errors import NOT_YAML
 from archlint.files.boundary import why_outside
 from archlint.files.discovery import shown_path
 from archlint.files.errors import UsageError
-from archlint.files.files import Files
 from archlint.files.paths import with_slashes
 from archlint.files.tree import DISK
 from archlint.manifest.text.problems import Path, Place, Problem
 from archlint.records import dataclass, replace
+
+if TYPE_CHECKING:
+    from archlint.files.files import Files
 
 NAMES = ("archlint.toml", ".archlint.toml")
 PYPROJECT = "pyproject.toml"

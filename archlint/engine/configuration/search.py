@@ -17,13 +17,13 @@ from archlint.engine.configuration.file import (
 from archlint.files.boundary import repository_with, root_of, why_outside
 from archlint.files.discovery import shown_path
 from archlint.files.errors import UsageError
-from archlint.files.files import Files
 from archlint.files.tree import DISK
 from archlint.manifest.text.problems import Path
 from archlint.records import dataclass
 from archlint.version import VERSION
 
 if TYPE_CHECKING:
+    from archlint.files.files import Files
     from archlint.files.gitignore import Rules
 
 

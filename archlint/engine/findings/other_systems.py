@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from archlint.engine.findings.fingerprint import fingerprint
 from archlint.files.discovery import Source
 from archlint.manifest.text.reader import Document
 from archlint.records import dataclass
@@ -19,6 +18,8 @@ DRAFTED = "x-drafted"
 
 def digest_of_key(key: str) -> str:
     """Return the hash that stands for an omitted setting in an export. It can only be matched by knowing the key."""
+    from archlint.engine.findings.fingerprint import fingerprint
+
     return fingerprint(LEFT_OUT, system="", route="", key=key)
 
 

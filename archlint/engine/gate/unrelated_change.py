@@ -11,7 +11,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.configuration.file import NAMES, PYPROJECT
-from archlint.engine.configuration.settings import verify
 from archlint.engine.findings.results import Report, Since, Summary
 from archlint.engine.gate.file_coverage.unread_files import unread_files
 from archlint.engine.registry.plugins import find_entry_points
@@ -147,6 +146,8 @@ def _settings_load(request: Request, revision: Revision, configurations: Sequenc
     has_options = blocks_named_checks or any((request.select, request.extend_select, request.ignore, request.rules))
     if not has_plugins and not has_options and not any(configuration.files for configuration in configurations):
         return True
+    from archlint.engine.configuration.settings import verify
+
     registry = _registry(request, revision)
     settings_finder(request, registry)  # only to validate the command line's selectors
     for configuration in configurations:

@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING
 from archlint.analysis.duplicates.harm import Harm, harm_of_call
 from archlint.analysis.duplicates.resending import resend_of
 from archlint.analysis.duplicates.second_runs import runner_of
-from archlint.analysis.formulas.skew import hottest_share
 from archlint.analysis.load.key_names import parts_of
 from archlint.analysis.primitives.unsafe_writes import is_exposed
 from archlint.analysis.replication.failover import spreads_itself
@@ -96,6 +95,8 @@ def _is_unlikely_share(system: System, path: Path, threshold: float) -> bool:
     # One tenant, status or date can outweigh any number of others. Plain IDs follow Zipf's law at worst.
     if not cardinality or any(part.kind != "id" for part in parts_of(key_name)):
         return False
+    from archlint.analysis.formulas.skew import hottest_share
+
     worst_share = hottest_share(cardinality, exponent=1.0)
     return threshold > _MARGIN * worst_share
 

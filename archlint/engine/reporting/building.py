@@ -323,7 +323,6 @@ def report_file_finding(raised: Raised, known_names: Iterable[str]) -> ReportedF
     Such a finding is about an object, a resource or a change. `known_names` are the other names that it may mention.
     """
     from archlint.engine.running.file_checks import FilePlace, FileSubject
-    from archlint.importers.reading.excerpts import excerpt_with_value
 
     check = raised.check
     finding = raised.finding
@@ -364,6 +363,8 @@ def report_file_finding(raised: Raised, known_names: Iterable[str]) -> ReportedF
         reported = _with_file_details(reported, subject.finding, check)
         ordinal = subject.ordinal
     if origin and subject.address and not reported.is_removed:
+        from archlint.importers.reading.excerpts import excerpt_with_value
+
         printed = {reported.component, subject.address.name, *reported.quoted}
         reported = replace(reported, excerpt=excerpt_with_value(origin, printed))
     return redact_file_finding(_with_file_identity(reported, subject, ordinal), check, known_names)

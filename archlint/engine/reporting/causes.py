@@ -11,18 +11,16 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.findings.places import Located, concrete_path, route_of
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import Cause, RelatedPlace, ReportedFinding, Summary
-from archlint.engine.registry.registry import is_built_in
 from archlint.manifest.field_paths import field_of, item_of, item_route, route_below
 from archlint.phrases import abridged
 from archlint.plugin import Broker, Call, Component, Consume, Element, Publish, Severity, Topic
 from archlint.production.identity import KUBERNETES
-from archlint.production.naming import name_address
 from archlint.records import replace
 
 if TYPE_CHECKING:
+    from archlint.engine.findings.places import Located
     from archlint.engine.running.outcomes import Raised
     from archlint.manifest.text.problems import Place
 
@@ -54,6 +52,8 @@ _RepeatFilter = Callable[[ReportedFinding, ReportedFinding], bool]
 
 def causes_of(raised: Raised, located: Located) -> tuple[Cause, ...]:
     """Return the keys of the causes that a finding may share with other findings."""
+    from archlint.engine.findings.places import route_of
+
     check = raised.check
     finding = raised.finding
     system = finding.at.system.name
@@ -63,6 +63,8 @@ def causes_of(raised: Raised, located: Located) -> tuple[Cause, ...]:
     )
     if raised.unproven or not check.harm:
         return tuple(causes)
+    from archlint.engine.registry.registry import is_built_in
+
     # The checks of plug-ins and rule files share only the causes that they declare.
     if not is_built_in(check):
         return (*causes, *_declared_causes(raised))
@@ -74,6 +76,8 @@ def causes_of(raised: Raised, located: Located) -> tuple[Cause, ...]:
 
 def _causes_by_location(raised: Raised, located: Located) -> list[Cause]:
     """Return cause keys for the finding's field or link, and for each line that supplies its value."""
+    from archlint.engine.findings.places import concrete_path
+
     finding = raised.finding
     system = finding.at.system
     causes: list[Cause] = []
@@ -280,6 +284,8 @@ def _name_place_of_repeat(repeat: ReportedFinding, finding: ReportedFinding) -> 
     Return "" if that is also the place of the finding.
     """
     if repeat.address is not None and (repeat.address.format != KUBERNETES or not repeat.component):
+        from archlint.production.naming import name_address
+
         return "" if repeat.address == finding.address else name_address(repeat.address)
     if repeat.component != finding.component:
         return f"'{repeat.component}'" if repeat.component else ""

@@ -9,7 +9,6 @@ from collections.abc import Iterator, Mapping
 from math import isclose
 
 from archlint.analysis.limits.configured_fields import numeric_settings
-from archlint.analysis.no_effect.overridden_settings import ROUNDING
 from archlint.analysis.no_effect.written import is_handwritten
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import AdvisedValue, ReportedAlternative, ReportedFinding
@@ -57,6 +56,8 @@ def _replaced_keys(component: Component, values: Mapping[str, str]) -> Iterator[
 
 
 def _is_close(value: str, number: float) -> bool:
+    from archlint.analysis.no_effect.overridden_settings import ROUNDING
+
     try:
         return isclose(quantity(value), number, rel_tol=ROUNDING)
     except ValueError:  # a word such as `unlimited`

@@ -11,7 +11,6 @@ from archlint.engine.findings.other_systems import NO_OTHERS, OtherSystem, Other
 from archlint.engine.linting import load_catalogue
 from archlint.engine.registry.registry import Registry
 from archlint.engine.request import Imports, Request
-from archlint.engine.teams.copies import describe_copy, missing_settings, plain_copy, why_invalid
 from archlint.engine.teams.links import (
     DescribedSystem,
     first_of_each_name,
@@ -132,6 +131,8 @@ def _read_linked(
     """Return plain copies of the linked manifests, along with the reason for each one that can't be read."""
     if not linked:
         return NO_OTHERS
+    from archlint.engine.teams.copies import describe_copy, missing_settings, plain_copy
+
     # No configuration applies to another team's checkout: not theirs, and not ours.
     checkout_request = Request(request.today, cache=request.cache)
     sibling_request = replace(
@@ -228,6 +229,10 @@ def _is_drafted_broker(name: str, manifest: DescribedSystem, request: Request) -
 def _broken_copies(unlinked: Iterable[DescribedSystem]) -> Iterator[UnreadSystem]:
     """Yield the invalid unlinked copies. Past `_VALIDATED_BYTES`, only those that seem broken are validated."""
     copies = list(unlinked)
+    if not copies:
+        return
+    from archlint.engine.teams.copies import why_invalid
+
     running_totals = accumulate(len(copy.source.content) for copy in copies)
     for copy, bytes_so_far in zip(copies, running_totals, strict=True):
         seems_broken = copy.stated_name is None or "\narchlint: 1" not in copy.text

@@ -9,7 +9,6 @@ from archlint.engine.findings.needed_ignores import merge_ignores
 from archlint.engine.findings.results import MissingFields
 from archlint.phrases import listed_fields
 from archlint.records import replace
-from archlint.report.findings.not_checked import outermost
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report, ReportedFinding
@@ -54,6 +53,8 @@ def _join_findings(owner: MissingFields, findings: list[ReportedFinding]) -> Rep
 
     It lists all of the owner's missing fields, and is placed at the first finding about the owner itself, if any.
     """
+    from archlint.report.findings.not_checked import outermost
+
     first = next((finding for finding in findings if _subject(finding, owner.system) == owner), findings[0])
     entries = (missing for finding in findings for missing in finding.missing_fields)
     own_entries = (entry for entry in entries if (entry.system, entry.owner) == (owner.system, owner.owner))

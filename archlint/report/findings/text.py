@@ -16,9 +16,7 @@ from archlint.plugin import INFO
 from archlint.records import dataclass
 from archlint.report.findings.block import block, unproven_lines
 from archlint.report.findings.excerpt import Sources
-from archlint.report.findings.fix_choices import choices_of
 from archlint.report.findings.folding import merge_similar, one_fix_resolves, separate_repeats
-from archlint.report.findings.notes import grounds
 from archlint.report.findings.one_line_findings import MOST_LISTED, UNKNOWN_TECHNOLOGY, short_lines
 from archlint.report.findings.ranking import rank_findings, split_manifest_errors, worst_of_each_check
 from archlint.report.findings.text_header_footer import first_lines, last_lines
@@ -131,6 +129,9 @@ def _size_of_other_parts(report: Report, errors: Sequence[ReportedFinding], unpr
 
 def _size_of_whole(finding: ReportedFinding) -> int:
     """Estimate the lines that a finding takes in full at 100 columns, from its fixes, cautions and notes."""
+    from archlint.report.findings.fix_choices import choices_of
+    from archlint.report.findings.notes import grounds
+
     sentences = sum(1 + len(choice.precautions) for choice in choices_of(finding))
     notes = len(list(grounds(finding))) + len(separate_repeats([finding])) + bool(finding.similar)
     return _FINDING_SIZE + _SENTENCE_SIZE * sentences + notes

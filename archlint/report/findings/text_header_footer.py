@@ -11,7 +11,6 @@ from archlint.manifest.field_paths import split_route
 from archlint.phrases import as_sentence, counted
 from archlint.plugin import INFO
 from archlint.report.findings.changed_files import short_exclude_step, unchecked_file_lines, unused_lines
-from archlint.report.findings.not_checked import not_checked_in_short
 from archlint.report.footer import (
     advice_suffix,
     counts_line,
@@ -103,6 +102,8 @@ def _change_and_assumptions(report: Report) -> Iterator[str]:
 def _not_checked(report: Report, options: RenderOptions) -> list[str]:
     """Return the lines on missing fields and unchecked limits: a sentence, or all of them with `show_unknown`."""
     if not options.show_unknown:
+        from archlint.report.findings.not_checked import not_checked_in_short
+
         return not_checked_in_short(report, options.columns)
     limits = (line for text in uncompared_lines(report) for line in _paragraph(text, options))
     return [*not_checked_lines(report, options), *limits]

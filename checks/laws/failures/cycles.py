@@ -7,7 +7,6 @@ from itertools import islice
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.cycles import Cycle, further_cycles
 from archlint.checks.fixes.alternatives import listed_changes, quoted_on_each
-from archlint.checks.fixes.async_calls import answer_is_needed
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
@@ -102,6 +101,8 @@ def _advise_break(cycle: Cycle) -> Remedy:
     """Return advice to remove the wait on `cycle.closing`, the dependency of the last member on the first."""
     if not isinstance(cycle.closing, Call):
         return f"Break the cycle by making '{cycle.members[-1].label}' work without '{cycle.members[0].label}'"
+    from archlint.checks.fixes.async_calls import answer_is_needed
+
     if answer_is_needed(cycle.closing):
         caller = cycle.closing.caller.label
         called = name_targets(cycle.closing)

@@ -6,7 +6,6 @@ from collections.abc import Callable, Sequence
 
 from archlint.analysis.duplicates.harm import Harm, harm_of_call
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.name_servers import looks_like_dns
 from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import keeps_objects, runs
 from archlint.checks.fixes.alternatives import quoted_on_each
@@ -41,6 +40,8 @@ def work_without(dependency: Component, flow: str) -> Remedy:
         )
     if writes and not keeps_objects(dependency):
         return manual_step(f"If '{flow}' doesn't need to wait for '{name}', {_queue_the_write(writes[0])}")
+    from archlint.analysis.name_servers import looks_like_dns
+
     if looks_like_dns(dependency):
         return _second_dns_provider(dependency, "on the call" if calls else "under `depends_on`")
     if not calls:
@@ -108,6 +109,8 @@ def work_without_enough(
 
 def _takes_a_fallback(dependency: Component, flow: str) -> bool:
     """Return whether a cached or degraded response can replace the dependency: the flow calls it, but never writes."""
+    from archlint.analysis.name_servers import looks_like_dns
+
     calls = _calls_for(dependency, flow)
     return bool(calls) and not any(call.writes for call in calls) and not looks_like_dns(dependency)
 

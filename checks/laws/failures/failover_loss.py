@@ -19,7 +19,6 @@ from archlint.analysis.replication.failover import provider_fails_over
 from archlint.analysis.replication.members import replication_mode
 from archlint.analysis.technology import behaves
 from archlint.checks.fixes.replication import advise_synchronous_writes
-from archlint.checks.fixes.spare_replicas import advise_spare_replica_first
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -210,6 +209,8 @@ def _unreplicated_commits_finding(store: Store, analyses: Analyses) -> Finding |
     crash_gap = missing(store, "DurableWrite", "writes", analyses)
     if crash_gap is not None and crash_gap.said is not None and crash_gap.key == gap.key:
         return None  # the same declared setting also loses writes in a crash, which PRM140 reports
+    from archlint.checks.fixes.spare_replicas import advise_spare_replica_first
+
     return Finding(
         at=store,
         field="replication" if gap.is_default else gap.field,

@@ -21,7 +21,6 @@ from archlint.analysis.timing.retry_policy import try_limit, waits
 from archlint.analysis.timing.slow_targets import rounds, time_held, time_waited, tries_of_slow
 from archlint.analysis.values import stated as value_of
 from archlint.checks.findings.counts import show_all
-from archlint.checks.fixes.bulkhead_sizes import fewest_at_peak, limit_waiting
 from archlint.checks.fixes.outboxes import advise_outbox
 from archlint.checks.fixes.timeouts import healthy_calls_must_fit, timeout_advice
 from archlint.fix import joined
@@ -171,6 +170,8 @@ def _slow_publish_findings(publish: Publish, analyses: Analyses) -> Iterator[Fin
     available = workers_each * count
     if not available or not exceeds(rate * timeout, available):
         return
+    from archlint.checks.fixes.bulkhead_sizes import fewest_at_peak
+
     has_other_requests = exceeds(analyses.load.at_least(service), rate)
     limit = at_most(available / rate, "s")
     # The advice leaves workers for other requests, even with the fewest instances.
@@ -340,6 +341,8 @@ def _describe_waiting(call: Call, usage: Occupancy, waiting: float, calculation:
 
 def _slow_call_remedy(calls: list[Call], clears: Iterable[Clear], analyses: Analyses, *, hurts_others: bool) -> Remedy:
     """Return the advice for the first of the calls to one target: a bulkhead, a shorter wait or a circuit breaker."""
+    from archlint.checks.fixes.bulkhead_sizes import fewest_at_peak, limit_waiting
+
     call = calls[0]
     # The finding assumes the most instances at peak, but the advice must also work with the fewest.
     count = fewest_at_peak(call.caller, analyses)

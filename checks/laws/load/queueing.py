@@ -6,14 +6,12 @@ import math
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.relief import parts_needed, share_to_answer
 from archlint.analysis.formulas.thresholds import NEAR, at_least, at_most, exceeds, round_up
 from archlint.analysis.formulas.utilisation import BUSY, Station
 from archlint.analysis.load.concurrency import field_of_runs, is_switched_off
 from archlint.analysis.load.instances import greatest, measured_rate, scale, servers, shared_capacities
 from archlint.analysis.timing.balancers import method_before
 from archlint.analysis.usage.capacities import peak_usages
-from archlint.checks.findings.access_traits import access_traits
 from archlint.checks.findings.harms import overload_harm
 from archlint.checks.fixes.replica_counts import replica_count_field, run_replicas
 from archlint.checks.fixes.shard_counts import possible_shard_count, with_shard_layout
@@ -385,6 +383,8 @@ def _combined_load_findings(component: Component, analyses: Analyses, parts: lis
         if missing:
             raise Unknown(*missing)
         return
+    from archlint.checks.findings.access_traits import access_traits
+
     largest = max(parts, key=lambda part: part.busy)
     load_text = ", plus ".join(part.text for part in parts if part.capacity and part.load)
     clears = tuple(_clears_of_parts(component, largest, busy))
@@ -447,6 +447,8 @@ def _advise_cache_or_shards(component: Component, largest: _LoadOfKind, busy: fl
         return ""
     if not _leaves_room(utilisation_by_other_kinds, target):
         return ""
+    from archlint.analysis.formulas.relief import parts_needed, share_to_answer
+
     if largest.load_field == "load.writes":
         shards = stated(component.spec, "shards") or 1
         needed_shards = parts_needed(largest.load, allowed_load / shards)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.relief import parts_needed
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_down, round_up
 from archlint.analysis.load.instances import greatest, rate_of_one
 from archlint.analysis.replication.writes import has_one_writer
@@ -300,6 +299,8 @@ def single_writer_below_demand(store: Datastore, analyses: Analyses) -> Iterator
 
 
 def _advise_shards(store: Datastore, writes: float, capacity: float) -> Remedy:
+    from archlint.analysis.formulas.relief import parts_needed
+
     needed = parts_needed(writes, BUSY * capacity)
     if not needed:
         return "Shard the data by key"
@@ -370,6 +371,8 @@ def serialised_on_a_lock_or_row(lock: Lock, analyses: Analyses) -> Iterator[Find
     utilisation = rate * hold
     if not exceeds(utilisation, BUSY):
         return
+    from archlint.analysis.formulas.relief import parts_needed
+
     max_hold = at_most(BUSY / rate, "s")
     max_rate = at_most(BUSY / hold, "/s")
     parts = parts_needed(utilisation, BUSY)

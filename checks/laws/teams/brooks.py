@@ -6,7 +6,6 @@ import re
 from functools import lru_cache
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.mesh import pairs
 from archlint.analysis.formulas.thresholds import quotient
 from archlint.phrases import listed_names
 from archlint.plugin import (
@@ -83,6 +82,8 @@ def team_larger_than_two_pizzas(system: System, analyses: Analyses, options: Tea
         size = stated(team.spec, "size")
         has_unknown_size = has_unknown_size or size is None
         if size is not None and size > options.most:
+            from archlint.analysis.formulas.mesh import pairs
+
             yield Finding(
                 at=team,
                 field="size",

@@ -9,7 +9,6 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import Threshold, at_least, round_down
 from archlint.analysis.limits.comparison import Breach
 from archlint.analysis.limits.growth import Growth, growth_of
-from archlint.analysis.limits.setting_maxima import maximum_of
 from archlint.analysis.load.partition_keys import key_of, splits_by_range
 from archlint.analysis.load.partitions.busiest_units import BusiestUnit
 from archlint.analysis.load.partitions.hot_keys import hot_key, partitions_of
@@ -25,7 +24,6 @@ from archlint.checks.fixes.shard_counts import possible_shard_count, round_shard
 from archlint.checks.fixes.split_keys import advise_more_values
 from archlint.checks.limits.hot_key_fixes import Hotspot, finer_key, raise_count, repair_hot_key, spread_routing
 from archlint.checks.limits.limit_findings import key_of_setting
-from archlint.checks.limits.partition_size_fixes import repair_large_key
 from archlint.checks.limits.partitions.overloads import (
     NEAR,
     ExceededLimit,
@@ -39,7 +37,6 @@ from archlint.checks.limits.partitions.overloads import (
     TooFewValues,
 )
 from archlint.checks.limits.partitions.rates import BOUGHT, OF_ONE_QUEUE
-from archlint.checks.limits.unit_limit_fixes import hotspot_of, repair_of_unit
 from archlint.fix import as_fix, in_lower_case, manual_step
 from archlint.plugin import NONE, Cache, Component, Fix, Remedy, Topic, edit, either, given, quoted_edit, stated
 from archlint.records import replace
@@ -186,6 +183,8 @@ def for_exceeded_rate(overload: ExceededLimit, analyses: Analyses) -> Remedy:
         # Solve for the partition count at which each partition has headroom.
         needed = given(breach.measured.relation).at(NEAR * breach.bound.amount) if breach.bound.amount else 0.0
         return _raise_partitions(overload.component, needed, analyses)
+    from archlint.checks.limits.unit_limit_fixes import hotspot_of, repair_of_unit
+
     if limit.measure == "key_call_rate":
         return either(_send_in_batches(overload.component), finer_key(hotspot_of(worst)))
     if worst.measured.busiest is not None and math.isfinite(worst.exposure):
@@ -203,6 +202,8 @@ def _worst_breach(overload: ExceededLimit, analyses: Analyses) -> Breach:
 
 def _advise_more_units(breach: Breach) -> Remedy:
     """Return advice to buy enough throughput units for a broker, or to change its tier if that sells too few."""
+    from archlint.analysis.limits.setting_maxima import maximum_of
+
     limit = breach.bound.limit
     per_unit = limit.per_key or limit.amount
     units = math.ceil(breach.measured.value / per_unit / breach.aim)
@@ -270,6 +271,8 @@ def for_too_many_shards(overload: Overload) -> Remedy:
 
 def for_large_partitions(overload: Overload, load: Load) -> Remedy:
     """Return the advice for a wide-column store whose partitions hold too much."""
+    from archlint.checks.limits.partition_size_fixes import repair_large_key
+
     data = overload.breach.measured.data if isinstance(overload, ExceededLimit) else None
     if isinstance(overload, LargePartitions):
         data = overload.data

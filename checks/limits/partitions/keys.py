@@ -6,7 +6,6 @@ from collections.abc import Hashable, Iterator, Sequence
 from typing import Literal
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.skew import keys_for_even_partitions
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.key_ceilings import DocumentedLane, documented_lanes
 from archlint.analysis.load.consumers import pace_in_group
@@ -455,6 +454,8 @@ def too_few_values(component: Component, analyses: Analyses) -> TooFewValues | N
     Return None if it has enough, or if the fullest partition is known to have room.
     """
     values = need(component, "partition_key.cardinality") * key_of(component).split.value
+    from archlint.analysis.formulas.skew import keys_for_even_partitions
+
     partitions = partitions_of(component) or 1
     needed_values = keys_for_even_partitions(partitions)
     if values >= needed_values:

@@ -26,7 +26,6 @@ from archlint.analysis.timing.retry_policy import (
 from archlint.analysis.timing.slow_targets import SlowTargets, time_held
 from archlint.checks.findings.assumed_defaults import default_trait_if
 from archlint.checks.fixes.alternatives import quoted_on_each, with_alternative
-from archlint.checks.fixes.async_calls import answer_is_needed
 from archlint.checks.fixes.timeouts import EXECUTION, UPSTREAM, NewTimeouts, healthy_calls_must_fit, timeout_advice
 from archlint.fix import capitalised, manual_step
 from archlint.plugin import (
@@ -412,6 +411,8 @@ def _advise_shorter_wait(call: Call, cutoff: _Cutoff, if_too_short: str, analyse
     if slowest < time_for_call:
         deadline = NewTimeouts(_advise_deadline(call, time_for_call), advice.caveat([call]))
         return either(deadline.explained("", if_too_short))
+
+    from archlint.checks.fixes.async_calls import answer_is_needed
 
     reason = f"it takes up to {show(slowest, 's')} to respond"
     if answer_is_needed(call) or not call.writes:

@@ -9,12 +9,12 @@ from __future__ import annotations
 import copy
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cached_property
+from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.load.plausibility import RateLimit, StatedLoad, believe
 from archlint.analysis.load.provenance import was_measured
 from archlint.analysis.load.rate_limits import admitted
-from archlint.analysis.load.rates.coinciding_peaks import CoincidingPeaks
 from archlint.analysis.load.rates.known_load import KnownLoad, as_whole_solution
 from archlint.analysis.load.rates.offered_load import STORES, Load, load_fields, states_mean, states_peak
 from archlint.analysis.load.rates.propagation import MISSING, Amount, RunningSum, Solution
@@ -22,6 +22,9 @@ from archlint.analysis.memo import LazyMapping
 from archlint.analysis.protections.model import Shortfall
 from archlint.records import NamedTuple
 from archlint.system.elements import Component, Service, Topic, stated
+
+if TYPE_CHECKING:
+    from archlint.analysis.load.rates.coinciding_peaks import CoincidingPeaks
 
 RATE_LIMIT = "rate_limit"
 _PART_OF_FIELD = {"load.peak": "total", "load.reads": "reads", "load.writes": "writes"}

@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.gate.diff.declared_values import with_other_key
 from archlint.engine.gate.diff.fields import ChangedField
-from archlint.engine.gate.diff.origin_lines import measured_origin_lines
 from archlint.engine.gate.snapshots.values import FieldValue, field_at
 from archlint.engine.questions.wording import question_at, route_pattern
 from archlint.knowledge.questions import field_questions, ordinary_answers
@@ -66,6 +65,8 @@ def _identity(value: FieldValue) -> tuple[object, ...]:
 
 def _question(value: FieldValue, today: datetime.date) -> Question:
     """Return the question whether a value that described the old key also holds for the new one."""
+    from archlint.engine.gate.diff.origin_lines import measured_origin_lines
+
     system = value.snapshot.system
     assert system is not None
     answers = (answer for answer in ordinary_answers() if answer.field.endswith(_KEY_STATISTICS))

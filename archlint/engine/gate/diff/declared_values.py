@@ -16,7 +16,6 @@ from archlint.engine.gate.snapshots.rewriting import NEW_ITEM, FieldLocation, Re
 from archlint.engine.gate.snapshots.system_snapshot import SystemSnapshot
 from archlint.engine.gate.snapshots.values import element_at, field_at
 from archlint.manifest.field_paths import targets_of_link
-from archlint.manifest.layering import is_guessed_call_field
 from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.origins import ValueOrigin
 from archlint.manifest.text.tree import ABSENT, TreeCopy, value_at
@@ -173,6 +172,8 @@ def _is_assumed_by_importer(field: FieldValue) -> bool:
     draft = field.snapshot.draft
     if draft is None or not field.snapshot.is_drafted(field.path):
         return False
+    from archlint.manifest.layering import is_guessed_call_field
+
     origins = (ValueOrigin(leaf.path, draft.layers.origins.get(leaf.path, "")) for _, leaf in field.leaves())
     return is_guessed_call_field(field.path) or all(origin.is_assumed for origin in origins)
 

@@ -11,7 +11,6 @@ from archlint.engine.findings.results import FileVerdict, Report
 from archlint.engine.reporting.building import system_name_in
 from archlint.engine.request import Request
 from archlint.files.discovery import Source, shown_path
-from archlint.files.files import Files
 from archlint.files.old_manifests import old_manifests
 from archlint.files.revision import Revision
 from archlint.files.tree import DISK
@@ -23,6 +22,7 @@ from archlint.records import replace
 if TYPE_CHECKING:
     from archlint.engine.gate.context import GateContext
     from archlint.engine.gate.revision_pair import RevisionPair
+    from archlint.files.files import Files
 
 _MAX_NAMED_FILES = 3
 

@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import ALARMS, COMPONENT, Route, replace_names
 from archlint.engine.gate.matching.elements import ElementId
-from archlint.engine.gate.matching.renames import pair_alarms
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
@@ -62,6 +61,8 @@ class SystemPair:
 
     @cached_property
     def _alarm_renames(self) -> dict[str, str]:
+        from archlint.engine.gate.matching.renames import pair_alarms
+
         return pair_alarms(self.revisions) if self.revisions else {}
 
     def moved(self, route: Route) -> Route:

@@ -5,17 +5,19 @@ from __future__ import annotations
 import os
 from collections.abc import Sequence
 from contextlib import suppress
+from typing import TYPE_CHECKING
 
 from archlint.engine.configuration.file import ConfigurationFile
 from archlint.engine.configuration.search import Configuration, Configurations
-from archlint.engine.configuration.settings import verify, verify_required_plugins
-from archlint.engine.registry.registry import Registry
 from archlint.files.discovery import READ_AT_MOST
 from archlint.files.errors import UsageError
-from archlint.files.files import Files
 from archlint.files.revision import Revision
 from archlint.files.tree import DISK, Tree
 from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.registry.registry import Registry
+    from archlint.files.files import Files
 
 _KEYS_THAT_NAME_FILES = ("rules", "baseline")
 
@@ -81,6 +83,8 @@ class ChangeConfigurations(Configurations):
 
     def _verify_loads(self, configuration: Configuration, run_configuration: Configuration, files: Files) -> None:
         """Raise UsageError if a run with this configuration would fail on its rules, options, plugins or baseline."""
+        from archlint.engine.configuration.settings import verify, verify_required_plugins
+
         registry = self._registry(run_configuration, files)
         verify(configuration, registry)
         verify_required_plugins(run_configuration, registry)

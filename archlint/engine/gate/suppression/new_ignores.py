@@ -21,7 +21,6 @@ from archlint.engine.gate.suppression.diff import SuppressionDiff
 from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS
 from archlint.engine.running.worse import has_worsened
 from archlint.engine.suppression.admission import not_counted_row
-from archlint.engine.suppression.reach import SuppressionScope, is_inside, reach_of_file
 from archlint.manifest.text.credentials import without_credentials
 from archlint.plugin import Trait
 from archlint.records import dataclass, replace
@@ -144,6 +143,8 @@ class ChangeSuppressions:
             return True
         if _owner_of(added.file, site, sites.values()) is not site:
             return False
+        from archlint.engine.suppression.reach import SuppressionScope, reach_of_file
+
         is_waiver = added.suppression.by == "waiver"
         reach = SuppressionScope(productions=added.environments) if is_waiver else reach_of_file(added.file, site)
         return reach.covers(site)
@@ -176,6 +177,8 @@ def _owner_of(file: str, site: Site, sites: Iterable[Site]) -> Site:
     """Return the site that a file belongs to: `site` if that reads it, and otherwise the nearest enclosing project."""
     if file in site.files:
         return site
+    from archlint.engine.suppression.reach import is_inside
+
     around = [other for other in (site, *sites) if is_inside(file, other.project)]
     return max(around, key=lambda other: (file in other.files, len(os.path.realpath(other.project))), default=site)
 

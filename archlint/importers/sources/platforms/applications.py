@@ -12,7 +12,6 @@ from archlint.importers.drafting.technologies import is_for_operators, of_image
 from archlint.importers.drafting.telemetry import is_telemetry
 from archlint.importers.selection.candidates import Evidence
 from archlint.importers.selection.repository import Repository
-from archlint.importers.sources.compose.facts import bytes_of
 from archlint.production.identity import by_name
 from archlint.production.inputs import Inputs
 from archlint.production.parts import UNKNOWN_TEXT, Origin, Part
@@ -82,6 +81,8 @@ def program_of(
 
 def state_memory(component: Component, limit: Part, bare_unit: str = "") -> None:
     """Set the memory limit. Units are powers of 1024, and `bare_unit` applies to a number without a unit."""
+    from archlint.importers.sources.compose.facts import bytes_of
+
     size = bytes_of((limit.text() or "") + (bare_unit if limit.number() else ""))
     if size:
         component.state("memory.limit", quantities.size(size), limit.origin)

@@ -38,7 +38,6 @@ from archlint.checks.fixes.redundant_setups import (
 from archlint.checks.fixes.replication import advise_synchronous_writes, wait_for_either_standby
 from archlint.checks.fixes.settings import set_settings
 from archlint.checks.fixes.shard_counts import possible_shard_count
-from archlint.checks.fixes.spare_replicas import copies_with_a_spare, edit_copies
 from archlint.checks.fixes.zone_lists import zones_to_state
 from archlint.checks.laws.failures.single_points.causes import Weakness, weakness_of
 from archlint.fix import implied_edit
@@ -204,6 +203,8 @@ def _advise_replication(store: Component) -> Remedy:
 
 def _advise_spare_copy(store: Component, awaited: AwaitedCopies) -> Remedy:
     """Return advice to run one more replica than each write waits for."""
+    from archlint.checks.fixes.spare_replicas import copies_with_a_spare, edit_copies
+
     text = f"Run one more replica of '{store.label}' than each write waits for, {awaited.count + 1} in total"
     fields = []
     if arbiters_of(store):
