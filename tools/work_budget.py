@@ -1,9 +1,10 @@
-"""Count the work of ordinary runs without a clock, and write it as the new budget.
+"""Count the work of ordinary runs without a clock, and lower their budget. It is never raised.
 
     python tools/work_budget.py
 
 Work is the calls of archlint's functions, plus 500 for each of its modules that a run imports. Its ratios follow those
-of processor time, and it is the same on each machine. tests/test_work_budget.py fails at 3% more, or ten more modules.
+of CPU time, and it differs by only a few calls between machines. tests/test_work_budget.py fails at 3% more than the
+budget, or ten more modules.
 """
 
 from __future__ import annotations
@@ -15,7 +16,7 @@ import subprocess
 import sys
 import tempfile
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -27,10 +28,10 @@ TOLERANCE = 0.03
 TOO_MANY_MORE_MODULES = 10
 """In a large run, these are less than the tolerance. But each start pays for them."""
 
-_TOTAL = "total"
+_SOURCE_FOLDERS = ("archlint", "checks", "schemas")
 _IMPORT = "import "
-_LEAST_KEPT = 200
-"""The budget has a row for each function with so many calls in a run. They only serve to name what grew."""
+_LEAST_NAMED = 200
+"""A failure names a function only if it has this many more calls."""
 _MOST_NAMED = 20
 _HOOK = "check --new-since HEAD --fail-on warning --allow-new-ignores"
 _SMALL = "benchmarks/ordinary.archlint.yaml"
@@ -66,16 +67,30 @@ RUNS = (
 
 
 @dataclass(frozen=True)
+class Totals:
+    work: int
+    modules: int
+
+
+@dataclass(frozen=True)
+class Budget:
+    """The limit of a run, and the totals of the release that it was lowered from."""
+
+    limit: Totals
+    release: Totals
+
+
+@dataclass(frozen=True)
 class Work:
     """The work of one run. `parts` has it by function and by import, and `callers` the busiest caller of each."""
 
-    total: int
     parts: Mapping[str, int]
     callers: Mapping[str, str]
 
     @property
-    def modules(self) -> int:
-        return sum(1 for part, amount in self.parts.items() if amount and part.startswith(_IMPORT))
+    def totals(self) -> Totals:
+        modules = [part for part in self.parts if part.startswith(_IMPORT)]
+        return Totals(sum(self.parts.values()), len(modules))
 
 
 def count_work(run: Run, source: Path = ROOT) -> Work:
@@ -91,7 +106,7 @@ def count_work(run: Run, source: Path = ROOT) -> Work:
             raise RuntimeError(f"{run.name} exits with {done.returncode}:\n{done.stdout}{done.stderr}")
         counted = json.loads(counts.read_text(encoding="utf-8"))
     parts = {_IMPORT + module: WORK_OF_A_MODULE for module in counted["modules"]} | counted["calls"]
-    return Work(sum(parts.values()), parts, counted["callers"])
+    return Work(parts, counted["callers"])
 
 
 def _plain_environment(home: str) -> dict[str, str]:
@@ -116,59 +131,107 @@ def _make_repository(run: Run, folder: Path, environment: Mapping[str, str]) -> 
         file.write_bytes(file.read_bytes().replace(run.edit.old.encode(), run.edit.new.encode(), 1))
 
 
-def read_budget() -> dict[str, Work]:
-    """Return the committed work of each run, by its name."""
-    lines = (line for line in BUDGET.read_text(encoding="utf-8").splitlines() if not line.startswith("#"))
-    heading, totals, *rows = (line.split("\t") for line in lines)
-    return {
-        name: Work(int(totals[column]), {row[0]: int(row[column]) for row in rows}, {})
-        for column, name in enumerate(heading[1:], start=1)
-    }
+def read_budget(file: Path = BUDGET) -> dict[str, Budget]:
+    """Return the budget of each run, by its name."""
+    _heading, *rows = (line for line in file.read_text(encoding="utf-8").splitlines() if not line.startswith("#"))
+    budgets = {}
+    for name, *cells in (row.split("\t") for row in rows):
+        work, modules, release_work, release_modules = map(int, cells)
+        budgets[name] = Budget(Totals(work, modules), Totals(release_work, release_modules))
+    return budgets
 
 
-def describe_excess(work: Work, budget: Work) -> str | None:
-    """Return by how much the work is over its budget, and what grew most; None if it is within the tolerance."""
-    growth = work.total / budget.total - 1
-    if growth < TOLERANCE and work.modules - budget.modules < TOO_MANY_MORE_MODULES:
-        return None
-    lines = [
-        f"the work is {work.total:,} ({growth:+.1%}), with {work.modules} modules ({work.modules - budget.modules:+})",
-        *describe_growth(work, budget),
-        "Remove that work. Or run `make budget`, and say in the commit what users get for it.",
-    ]
+def _write_budget(file: Path, budgets: Mapping[str, Budget]) -> None:
+    """Replace the rows of the file. Its comments, which name the release, stay."""
+    lines = [line for line in file.read_text(encoding="utf-8").splitlines() if line.startswith("#")]
+    lines.append("run\twork\tmodules\trelease_work\trelease_modules")
+    for name, budget in budgets.items():
+        cells = (name, budget.limit.work, budget.limit.modules, budget.release.work, budget.release.modules)
+        lines.append("\t".join(map(str, cells)))
+    file.write_text("".join(f"{line}\n" for line in lines), encoding="utf-8", newline="\n")
+
+
+def exceeds_tolerance(totals: Totals, limit: Totals) -> bool:
+    has_too_much_work = totals.work - limit.work >= TOLERANCE * limit.work
+    return has_too_much_work or totals.modules - limit.modules >= TOO_MANY_MORE_MODULES
+
+
+def describe_change(totals: Totals, before: Totals) -> str:
+    """Return a text such as `work 1,030 (+3.0%), 12 modules (+2)`."""
+    growth = totals.work / before.work - 1
+    return f"work {totals.work:,} ({growth:+.1%}), {totals.modules} modules ({totals.modules - before.modules:+})"
+
+
+def describe_excess(run: Run, work: Work, limit: Totals, repository: Path = ROOT) -> str:
+    """Return by how much a run is over its limit, and what grew since the repository's budget last changed."""
+    lines = [f"{run.name} is over its budget: {describe_change(work.totals, limit)}."]
+    commit = _last_commit_of_budget(repository)
+    if commit is None:
+        lines.append("Can't list what grew, because git doesn't have the commit that last changed the budget.")
+        lines.append("Run this test in a full clone to see the list.")
+    else:
+        lines.append(f"Growth since commit {commit}, which last changed the budget:")
+        lines.extend(describe_growth(work, _count_commit(run, commit, repository)))
+    lines.append("Remove that work, or save as much elsewhere in this run.")
     return "\n".join(lines)
 
 
-def describe_growth(work: Work, budget: Work) -> Iterator[str]:
+def _last_commit_of_budget(repository: Path) -> str | None:
+    """Return the commit that last changed the budget, or None if the history doesn't reach back to it."""
+    if not (repository / ".git").exists():
+        return None
+    commits = _git(repository, "log", "-1", "--format=%h %p", "--", BUDGET.relative_to(ROOT).as_posix()).split()
+    # The oldest commit of a shallow clone has no parent, so it seems to add every file.
+    has_parent = len(commits) > 1
+    return commits[0] if has_parent else None
+
+
+def _count_commit(run: Run, commit: str, repository: Path) -> Work:
+    with tempfile.TemporaryDirectory() as scratch:
+        archive = Path(scratch, "source.tar")
+        _git(repository, "archive", f"--output={archive}", commit, *_SOURCE_FOLDERS)
+        shutil.unpack_archive(archive, scratch)
+        return count_work(run, Path(scratch))
+
+
+def _git(repository: Path, *arguments: str) -> str:
+    return subprocess.run(["git", *arguments], cwd=repository, stdout=subprocess.PIPE, text=True, check=True).stdout
+
+
+def describe_growth(work: Work, before: Work) -> Iterator[str]:
     """Yield a line for each of the functions and imports that grew most, and then the other new imports."""
-    growth = {part: amount - budget.parts.get(part, 0) for part, amount in work.parts.items()}
-    grown = sorted((part for part in growth if growth[part] >= _LEAST_KEPT), key=lambda part: (-growth[part], part))
+    growth = {part: amount - before.parts.get(part, 0) for part, amount in work.parts.items()}
+    grown = sorted((part for part in growth if growth[part] >= _LEAST_NAMED), key=lambda part: (-growth[part], part))
     new_imports = [part for part in grown[_MOST_NAMED:] if part.startswith(_IMPORT)]
     for part in (*grown[:_MOST_NAMED], *new_imports):
         caller = f", most often from {work.callers[part]}" if part in work.callers else ""
         yield f"  +{growth[part]:,} {part}{caller}"
 
 
-def _budget_lines(work_by_run: Mapping[str, Work]) -> Iterator[str]:
-    works = work_by_run.values()
-    yield "# The work of ordinary runs, with its largest parts. `make budget` writes it: see tools/work_budget.py."
-    yield "\t".join(("part", *work_by_run))
-    yield "\t".join((_TOTAL, *(str(work.total) for work in works)))
-    kept = {part for work in works for part, amount in work.parts.items() if amount >= _LEAST_KEPT}
-    for part in sorted(kept):
-        yield "\t".join((part, *(str(work.parts.get(part, 0)) for work in works)))
+def lower_budget(totals_by_run: Mapping[str, Totals], file: Path = BUDGET) -> int:
+    """Lower each limit in the file that a run stays below, and print the results. Return the exit code."""
+    budgets = read_budget(file)
+    exit_code = 0
+    for name, totals in totals_by_run.items():
+        limit = budgets[name].limit
+        lowered = Totals(min(limit.work, totals.work), min(limit.modules, totals.modules))
+        budgets[name] = replace(budgets[name], limit=lowered)
+        line = f"{name}: {describe_change(totals, limit)}"
+        if exceeds_tolerance(totals, limit):
+            line += ": too far above its budget. tests/test_work_budget.py lists what grew"
+            exit_code = 1
+        elif lowered != totals:
+            line += ": above its budget, but within the tolerance"
+        print(line)
+    _write_budget(file, budgets)
+    return exit_code
 
 
-def main() -> None:
+def main() -> int:
     if sys.version_info[:2] != PYTHON:
         sys.exit(f"the budget is for Python {PYTHON[0]}.{PYTHON[1]}: run `make clean budget PYTHON=python3.11`")
-    older = read_budget() if BUDGET.exists() else {}
-    work_by_run = {run.name: count_work(run) for run in RUNS}
-    for name, work in work_by_run.items():
-        change = f" ({work.total / older[name].total - 1:+.1%})" if name in older else ""
-        print(f"{name}: {work.total:,}{change}")
-    BUDGET.write_text("".join(f"{line}\n" for line in _budget_lines(work_by_run)), encoding="utf-8", newline="\n")
+    return lower_budget({run.name: count_work(run).totals for run in RUNS})
 
 
 if __name__ == "__main__":
-    main()
+    sys.exit(main())
