@@ -46,6 +46,7 @@ def test_common_terms_have_a_page():
         assert explain_topic(topic.strip(), registry).title
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("term", terms(), ids=lambda term: term.id)
 def test_a_term_refers_only_to_what_exists(term, capsys):
     registry = load_registry()

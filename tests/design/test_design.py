@@ -270,7 +270,7 @@ def test_each_capability_has_a_design(capability: str) -> None:
     assert [row.asked for row in found.validation if row.verdict != "met"] == [label] * (capability in BY_A_TEST)
 
 
-@pytest.mark.tier("ci", one_in=12)
+@pytest.mark.tier("ci", one_in=24)
 @pytest.mark.parametrize("start", range(8))
 @pytest.mark.parametrize("name", ["payments", "chat", "iot"])
 def test_no_design_costs_less_than_the_bound_that_prunes_it(name: str, start: int) -> None:

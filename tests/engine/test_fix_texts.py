@@ -84,7 +84,7 @@ def decisions(text: str) -> dict[str, object]:
     }
 
 
-@pytest.mark.tier("ci")
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize(
     "text",
     [

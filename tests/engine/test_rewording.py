@@ -196,7 +196,7 @@ def test_an_estimate_against_a_default() -> None:
     assert [finding.severity.label for finding in report.findings] == ["info"]
 
 
-@pytest.mark.tier("ci")
+@pytest.mark.tier("ci", one_in=6)
 @pytest.mark.parametrize("code", sorted({case.code for case in all_cases() if case.fires}))
 def test_the_fixtures_of_each_check(code: str) -> None:
     for case in all_cases():

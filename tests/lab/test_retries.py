@@ -37,7 +37,7 @@ def programs():
             yield pytest.param(name, program, id=case, marks=marks)
 
 
-@pytest.mark.tier("ci")
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize(("name", "program"), list(programs()))
 def test_the_gate_blocks_the_programs_that_duplicated(name, program):
     outcome = results.replay_program(name, program)

@@ -88,7 +88,7 @@ def test_every_shape_gets_the_reports_that_are_measured(shape: str, services: in
     assert all((tmp_path / format).read_text(encoding="utf-8") for format in FORMATS)
 
 
-@pytest.mark.tier("ci")
+@pytest.mark.tier("all")
 def test_the_workloads_run() -> None:
     command = [sys.executable, "-m", "benchmarks.workloads", "--tenth"]
     result = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
@@ -96,7 +96,7 @@ def test_the_workloads_run() -> None:
     assert "| ring of 30 systems" in result.stdout
 
 
-@pytest.mark.tier("ci")
+@pytest.mark.tier("all")
 def test_the_benchmark_runs() -> None:
     command = [sys.executable, "-m", "benchmarks.run", "--smoke"]
     result = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)

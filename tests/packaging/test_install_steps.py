@@ -196,7 +196,7 @@ SETTINGS = {
 }
 
 
-@pytest.mark.tier("ci", one_in=4)
+@pytest.mark.tier("ci", one_in=8)
 @JOBS
 @pytest.mark.parametrize("case", SETTINGS)
 def test_a_job_installs_the_version_that_pip_would(job: str, case: str, runner: Runner, packages: Path) -> None:

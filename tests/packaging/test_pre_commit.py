@@ -338,6 +338,7 @@ def test_archlint_uses_its_own_hook() -> None:
         assert own["archlint-files"][key] == OFFERED["archlint-files"][key]
 
 
+@pytest.mark.tier("all")
 def test_its_own_hook_runs_on_a_clone_with_the_archlint_of_the_working_tree(archlint: Repository, home: Path) -> None:
     clone = Repository(home / "clone", environment(home) | {"PYTHON": sys.executable})
     archlint.git("clone", "--quiet", str(archlint.folder), str(clone.folder))

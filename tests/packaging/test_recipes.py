@@ -465,6 +465,7 @@ def test_gitlab_gets_both_reports_whatever_is_found(state: str, folder: Path, ma
         assert JUnitXml.fromfile(str(junit)).failures == (state == "risky")
 
 
+@pytest.mark.tier("all")
 @pytest.mark.skipif(find_spec("ensurepip") is None, reason="this Python cannot make an environment with pip")
 @pytest.mark.parametrize("state", ["risky"], indirect=True)
 def test_jenkins_gets_both_reports_though_the_stage_fails(state: str, folder: Path, machine: Machine) -> None:

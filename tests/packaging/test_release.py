@@ -68,7 +68,7 @@ def test_the_wheel_runs_the_examples_of_the_readme(wheel: Path, environment: Env
     assert "<svg" in (tmp_path / "payments.svg").read_text(encoding="utf-8")
 
 
-@pytest.mark.tier("ci")
+@pytest.mark.tier("all")
 def test_an_install_from_a_git_url_runs_the_examples_of_the_readme(tmp_path: Path) -> None:
     runpy.run_path(str(ROOT / "tools" / "wheel.py"))["copy_sources"](ROOT, tmp_path / "archlint")
     sources = new_repository(tmp_path / "archlint", tmp_path)

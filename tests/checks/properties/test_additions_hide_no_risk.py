@@ -242,7 +242,7 @@ def _is_needed(codes: tuple[str, ...], fact: str, left: int) -> bool:
     return False
 
 
-@pytest.mark.tier("ci", one_in=6)
+@pytest.mark.tier("ci", one_in=12)
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
 def test_no_addition_hides_a_finding(case: Case) -> None:
     sweep = Sweep(case)

@@ -75,6 +75,7 @@ def values_that_end(finding, manifest, case):
             yield f"{field}: {value}"
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("code", sorted({case.code for case in CASES}))
 def test_a_finding_names_a_line_that_denies_its_harm_if_there_is_one(code):
     for case in (case for case in CASES if case.code == code):

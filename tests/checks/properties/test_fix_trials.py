@@ -193,7 +193,7 @@ def assert_only_the_exceptions_fail(results: Results) -> None:
     assert not results.mismatches, "\n".join(results.mismatches)
 
 
-@pytest.mark.tier("ci", one_in=8)
+@pytest.mark.tier("ci", one_in=16)
 @pytest.mark.parametrize("folder", FOLDERS, ids=attrgetter("name"))
 def test_each_fix_is_short_removes_its_finding_and_adds_none(folder) -> None:
     results = results_of(folder, slow=False)

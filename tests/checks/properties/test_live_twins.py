@@ -37,7 +37,7 @@ def risks(text, case):
     }
 
 
-@pytest.mark.tier("ci", one_in=16)
+@pytest.mark.tier("ci", one_in=32)
 @pytest.mark.parametrize("case", CASES, ids=str)
 def test_a_live_twin_has_the_same_findings_and_fixes(case):
     manifest = read(case.manifest.read_bytes(), case.manifest.name).data

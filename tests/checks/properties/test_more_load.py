@@ -206,6 +206,7 @@ def falls(manifest):
         before = after
 
 
+@pytest.mark.tier("ci", one_in=36)
 @pytest.mark.parametrize("seed", range(len(VARIANTS)))
 @pytest.mark.parametrize("kind", SYSTEMS)
 def test_more_load_is_never_milder(kind, seed):

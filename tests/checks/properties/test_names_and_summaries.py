@@ -42,7 +42,7 @@ def test_a_summary_keeps_its_subject_however_long_the_name(name: str) -> None:
     assert finding.summary == f"'{name}' instances may duplicate scheduled writes"
 
 
-@pytest.mark.tier("ci")
+@pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize("code", [check.code for check in REGISTRY.checks])
 def test_the_fixtures_of_each_check(code: str) -> None:
     for case in all_cases():
@@ -50,7 +50,7 @@ def test_the_fixtures_of_each_check(code: str) -> None:
             assert_readable(case.manifest, today=case.today, profile=case.profile, select=case.select)
 
 
-@pytest.mark.tier("ci")
+@pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize("manifest", [*SYSTEMS, *TECHNOLOGIES], ids=lambda path: f"{path.parent.name}/{path.name}")
 def test_whole_manifests(manifest: Path) -> None:
     assert_readable(manifest)

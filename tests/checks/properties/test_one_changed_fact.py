@@ -54,7 +54,7 @@ GENERATED = 60
 DRAWS = [
     pytest.param(range(4), id="first"),
     *(
-        pytest.param(range(start, start + 8), id=f"from-{start}", marks=pytest.mark.tier("ci", one_in=7))
+        pytest.param(range(start, start + 8), id=f"from-{start}", marks=pytest.mark.tier("ci", one_in=21))
         for start in range(4, 60, 8)
     ),
 ]

@@ -122,7 +122,7 @@ def findings_by_meaning(kind, fields_by_meaning):
     return {meaning: {row for row in rows if name in row[1]} for meaning, name in names.items()}
 
 
-@pytest.mark.tier("ci", one_in=3)
+@pytest.mark.tier("ci", one_in=6)
 @pytest.mark.parametrize("kind", ROLES)
 def test_each_spelling_gets_the_same_findings(kind):
     spellings = {

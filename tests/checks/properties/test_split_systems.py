@@ -95,7 +95,7 @@ def halves(fields, random):
     return files, manifest
 
 
-@pytest.mark.tier("ci", one_in=10)
+@pytest.mark.tier("ci", one_in=20)
 @pytest.mark.parametrize("case", CASES, ids=str)
 def test_a_fixture_cut_in_two(case):
     whole = read(case.manifest.read_bytes(), "whole").data

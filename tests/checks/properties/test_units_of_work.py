@@ -137,6 +137,7 @@ def without_places(value):
     return list(map(without_places, value)) if isinstance(value, list) else value
 
 
+@pytest.mark.tier("ci", one_in=36)
 @pytest.mark.parametrize("seed", range(18))
 @pytest.mark.parametrize("flows", [["order"], ["order", "audit"]], ids=["one flow", "two flows"])
 def test_an_in_that_names_all_the_work_changes_no_result(flows, seed, ask):

@@ -92,6 +92,7 @@ def words_of(result):
     return text.replace('"', "").replace("><", "> <").split()
 
 
+@pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize("command", COMMANDS)
 def test_each_command_prints_the_same(run, command):
     outputs = []

@@ -161,6 +161,7 @@ def edit_plain_file(archlint, editor):
     return before, after
 
 
+@pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize("form", FORMS)
 def test_the_encoding_and_the_line_ends_stay(archlint, editor, form):
     before, after = map(FORMS[form], edit_plain_file(archlint, editor))

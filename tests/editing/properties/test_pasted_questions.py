@@ -80,7 +80,7 @@ def assert_pasting_equals_set(manifest, lines, indent, capsys):
             assert extendable(path, old).items() <= new.items()
 
 
-@pytest.mark.tier("ci", one_in=24)
+@pytest.mark.tier("ci", one_in=60)
 @pytest.mark.parametrize("share", range(SHARES))
 def test_each_question_alone(manifest, share, capsys):
     answers = [line for question in run(Request(TODAY)).questions for line in question.answer_lines]

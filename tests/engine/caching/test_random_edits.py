@@ -234,7 +234,8 @@ class Company:
         return [render(report, format, RenderOptions(show_unknown=True)) for format in ("json", "text")]
 
 
-@pytest.mark.parametrize(("seed", "edits"), [(1, 20), pytest.param(2, 200, marks=pytest.mark.tier("all"))])
+@pytest.mark.tier("all")
+@pytest.mark.parametrize(("seed", "edits"), [(1, 20), (2, 200)])
 def test_the_cache_changes_no_byte(tmp_path, monkeypatch, seed, edits):
     (tmp_path / "company").mkdir()
     monkeypatch.chdir(tmp_path / "company")

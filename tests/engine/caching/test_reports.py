@@ -329,7 +329,7 @@ def test_an_edit_renders_only_its_release_though_the_others_move(work):
     assert work(*GATE) == (0, 0)
 
 
-@pytest.mark.tier("ci", one_in=3)
+@pytest.mark.tier("ci", one_in=6)
 @pytest.mark.parametrize("step", EDITS_OF_PARTS, ids=lambda step: step[0])
 @pytest.mark.usefixtures("parts")
 def test_an_edit_expands_only_the_roots_that_read_it(work, fill, step):

@@ -118,7 +118,7 @@ def with_renamed_waivers(data: dict, names: dict[str, str]) -> dict:
     return data | {"waivers": waivers} if waivers else data
 
 
-@pytest.mark.tier("ci", one_in=8)
+@pytest.mark.tier("ci", one_in=24)
 @pytest.mark.parametrize("seed", range(2))
 @pytest.mark.parametrize("system", SYSTEMS)
 def test_another_form_stops_nothing(archlint, gate, system, seed):
@@ -155,7 +155,7 @@ def paths_in(value: object, path: tuple = ()) -> Iterator[tuple]:
             yield from paths_in(inner, (*path, step))
 
 
-@pytest.mark.tier("ci", one_in=12)
+@pytest.mark.tier("ci", one_in=36)
 @pytest.mark.parametrize("system", SYSTEMS)
 def test_no_deletion_is_called_fixed(archlint, gate, system):
     data = manifest(system)

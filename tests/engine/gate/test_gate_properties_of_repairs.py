@@ -62,7 +62,7 @@ def before_and_after(name: str, seed: int, safeguard: str) -> tuple[Files, Files
 REPAIRS = [(name, seed, guard) for name in STACKS for seed in SEEDS for guard in missing_safeguards(name, seed)]
 
 
-@pytest.mark.tier("ci", one_in=16)
+@pytest.mark.tier("ci", one_in=32)
 @pytest.mark.parametrize("objective", OBJECTIVES)
 @pytest.mark.parametrize(("name", "seed", "safeguard"), REPAIRS)
 def test_one_added_safeguard_passes(gate, name, seed, safeguard, objective):
@@ -103,7 +103,7 @@ def fixed_copies(files: Files, objective: str) -> dict[str, Files]:
     return copies
 
 
-@pytest.mark.tier("ci", one_in=14)
+@pytest.mark.tier("ci", one_in=42)
 @pytest.mark.parametrize("objective", OBJECTIVES)
 @pytest.mark.parametrize("seed", SEEDS)
 @pytest.mark.parametrize("name", STACKS)
@@ -116,7 +116,7 @@ def test_each_printed_fix_alone_passes(gate, name, seed, objective):
     assert [(fix, code) for fix, found in blocked.items() for code in found if code not in fix] == []
 
 
-@pytest.mark.tier("ci", one_in=8)
+@pytest.mark.tier("ci", one_in=16)
 @pytest.mark.parametrize("objective", OBJECTIVES)
 @pytest.mark.parametrize("seed", SEEDS)
 @pytest.mark.parametrize("name", STACKS)

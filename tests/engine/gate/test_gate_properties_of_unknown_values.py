@@ -65,7 +65,7 @@ def assert_nothing_is_fixed(archlint, gate, base: Files, head: Files) -> None:
         assert not_judged(gate.report)
 
 
-@pytest.mark.tier("ci", one_in=20)
+@pytest.mark.tier("ci", one_in=40)
 @pytest.mark.parametrize(("format", "name", "form"), cases(UNKNOWN_FORMS))
 def test_making_a_value_unknown_fixes_nothing(archlint, gate, format, name, form):
     stack = FORMATS[format]

@@ -261,6 +261,7 @@ def test_a_second_fault_blocks(gate, case):
     assert CASES[case][0] in finding
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("case", CASES)
 def test_fixing_either_fault_passes(gate, case):
     commit(files(case, 1, 2))

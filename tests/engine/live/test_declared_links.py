@@ -292,6 +292,7 @@ def test_a_declared_link_gets_the_fields_of_a_visible_one(merged, name):
     assert merged(case.manifest())["services"]["app"][case.field] == [expected]
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("name", FORMATS)
 @pytest.mark.parametrize("is_added", [True, False])
 def test_declaring_or_deleting_a_link_is_only_an_edit_of_the_manifest(check, name, is_added):

@@ -128,7 +128,7 @@ def test_no_check_fails_on_its_own_fixture_where_what_it_reads_is_none_or_extrem
     assert {file: failed for file, failed in found.items() if failed} == {}
 
 
-@pytest.mark.tier("ci", one_in=25)
+@pytest.mark.tier("ci", one_in=50)
 @pytest.mark.parametrize(
     "code", sorted(folder.name for family in FAMILIES for folder in CHECKS.glob(f"{family}[0-9]*"))
 )

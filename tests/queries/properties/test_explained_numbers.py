@@ -184,6 +184,7 @@ def test_slo_says_why_its_downtime_exceeds_that_of_impact(run):
     assert "worst for unset fields" not in run("slo", "--of=telemetry", manifest=complete)
 
 
+@pytest.mark.tier("ci", one_in=2)
 @pytest.mark.parametrize("command", ["cost", "report"])
 @pytest.mark.parametrize(("removed", "is_listed"), [("", False), (", cost: 400 USD/month", True)])
 def test_list_prices_are_named_only_if_they_are_used(run, command, removed, is_listed):

@@ -80,7 +80,7 @@ def assert_no_client_loses_more_than_its_flows(ask, pages):
         assert all(0 < client["failing"] <= (worst or 1.0) + 1e-9 for client in impact["clients"])
 
 
-@pytest.mark.tier("ci", one_in=6)
+@pytest.mark.tier("ci", one_in=18)
 @pytest.mark.parametrize("file", DESIGNS, ids=lambda file: file.name.partition(".")[0])
 def test_the_answers_on_a_design_agree(file, ask, capsys):
     if file.parent.name == "requirements":

@@ -113,7 +113,7 @@ SYSTEMS = [
 ]
 
 
-@pytest.mark.tier("ci", one_in=8)
+@pytest.mark.tier("ci", one_in=16)
 @pytest.mark.parametrize("load", ["1x", "3x"])
 @pytest.mark.parametrize(("manifest", "values"), SYSTEMS)
 def test_no_advised_count_is_forbidden_in_silence(ask, manifest, values, load):

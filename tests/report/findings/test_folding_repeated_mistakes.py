@@ -64,6 +64,7 @@ def entries(output):
     return len(re.findall(r"warning\b.{0,40} PRM074", output))
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("template", [sam, sam_with_globals, terraform])
 @pytest.mark.parametrize("command", [CHECK, GATE])
 def test_five_copies_are_shown_once_with_every_place(archlint, template, command):

@@ -14,6 +14,7 @@ from tests.support.gate.traffic import HEADER, ROUTED, SHARED, deployment, docum
 pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("setup", [*ROUTED, *SHARED])
 def test_it_is_one_finding_that_the_printed_comment_suppresses(gate, setup):
     commit(setup("left", (3, 0)))

@@ -157,7 +157,7 @@ def test_the_printed_line_ends_a_block(archlint, language):
     assert outcome(archlint) == set()
 
 
-@pytest.mark.tier("ci", one_in=8)
+@pytest.mark.tier("ci", one_in=16)
 @pytest.mark.parametrize("program", cases(PROGRAMS))
 def test_the_shortcuts_miss_no_file_that_completes_a_risk(archlint, program):
     """Add each file last. The gate must block if the risk is only there with that file."""

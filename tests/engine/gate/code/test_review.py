@@ -57,6 +57,7 @@ EDITS = {
 }
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("name", EDITS)
 @pytest.mark.parametrize("history", ["fresh", "shifted", "fingerprinted and shallow"])
 def test_one_edit(archlint, name, history):
@@ -110,6 +111,7 @@ HARMLESS = {
 }
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("name", HARMLESS)
 @pytest.mark.parametrize("has_fingerprints", [False, True])
 def test_a_citation_survives(archlint, name, has_fingerprints):
@@ -211,6 +213,7 @@ def test_renumbering_by_one_line_keeps_each_citation(archlint):
     assert finding["path"].endswith(".idempotency")
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("form", ["text", "markdown", "github"])
 @pytest.mark.parametrize("new", ["key=make(o)", "key=f(order.id, uuid4())"])
 def test_the_printed_line_confirms_one_edit(archlint, monkeypatch, form, new):
@@ -273,6 +276,7 @@ def test_fix_never_confirms_a_change(archlint, is_committed, fixes_first):
     assert outcome(archlint, "--new-since", "main") == {BLOCKED}
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("has_fingerprints", [False, True])
 @pytest.mark.parametrize(
     "how", [("merge", "pr"), ("merge", "--squash", "pr"), ("cherry-pick", "--keep-redundant-commits", "main..pr")]
@@ -330,6 +334,7 @@ def test_a_fingerprint_finds_moved_code_in_a_shallow_clone(archlint, name):
     assert [finding["code"] for finding in report_of(archlint)["findings"] if not finding["suppressed"]] == ["CHG010"]
 
 
+@pytest.mark.tier("ci", one_in=2)
 @pytest.mark.parametrize("file", ["auth/token.py", "secrets/api_key.py", "app/[id]/(shop)/pay.py", "caisse/reçu.py"])
 def test_the_printed_line_works_for_any_file_name(archlint, file):
     start(manifest=MANIFEST.replace("pay.py", file), file=file)
@@ -512,6 +517,7 @@ def test_the_order_of_verdicts(archlint):
     assert verdict("--fail-on", "warning") == "Failed"
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("form", ["text", "full", "concise", "markdown", "json", "sarif", "github", "gitlab", "junit"])
 def test_code_is_never_quoted(archlint, form):
     code = PAY.replace("key=order.id", 'key="canary" + order.id').replace(
@@ -528,6 +534,7 @@ def test_code_is_never_quoted(archlint, form):
     assert not Path("ran").exists()
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("name", ["", " (in refund)", " (in pay)"])
 @pytest.mark.parametrize("path", ["../outside.py", "ABSOLUTE", "link.py", ".git/config"])
 @pytest.mark.needs("symlinks")

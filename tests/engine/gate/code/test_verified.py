@@ -102,6 +102,7 @@ def test_fix_writes_names_instead_of_fingerprints(archlint):
     assert archlint("check", "--diff").code == 0
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("history", ["full", "shallow", "copy"])
 @pytest.mark.parametrize("variant", ["beside another key", "renamed function", "no name", "old fingerprints"])
 def test_a_refactoring_passes_and_keeps_the_protection(archlint, history, variant):
@@ -123,6 +124,7 @@ def test_a_refactoring_passes_and_keeps_the_protection(archlint, history, varian
         git("checkout", ".")
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("history", ["full", "shallow", "copy"])
 @pytest.mark.parametrize("file", ["billing.py", "shop/billing/cards.py"])
 def test_code_that_has_moved_to_another_file(archlint, history, file):
@@ -136,6 +138,7 @@ def test_code_that_has_moved_to_another_file(archlint, history, file):
     assert outcome(archlint) == {BLOCKED}
 
 
+@pytest.mark.tier("ci", one_in=2)
 @pytest.mark.parametrize("name", HARMS)
 def test_only_the_pasted_line_overrides_a_block(archlint, name):
     start(archlint)
@@ -241,6 +244,7 @@ def test_citing_a_whole_call_or_a_detail_verifies_the_key(archlint, route):
     assert "key now includes the current time" in archlint(*TEXT).out
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("retries", ["{attempts: 2, backoff: exponential, jitter: full}", "{attempts: 2}", "1"])
 def test_the_pasted_line_updates_the_attempts_of_a_call(archlint, retries):
     manifest = re.sub(r"retries: \{.*?\}", f"retries: {retries}", MANIFEST)
@@ -264,6 +268,7 @@ def test_the_input_of_a_key_in_another_language_is_watched(archlint):
     assert outcome(archlint) == {"changed"}
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize(
     ("suffix", "create", "drop"),
     [

@@ -132,6 +132,7 @@ def test_copies_of_a_scheduler_are_no_repair(gate):
     assert not gate.report["since"]["fixed"]
 
 
+@pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize("is_hidden", [False, True], ids=["lowered", "hidden"])
 @pytest.mark.parametrize(("name", "text", "most"), [case for case in CAPPED_VALUES if case.values[0] == "main.tf"])
 def test_a_value_lowered_to_its_hard_limit_is_fixed_but_a_hidden_one_is_not(gate, name, text, most, is_hidden):

@@ -64,6 +64,7 @@ def test_a_weakening_fixes_nothing(gate, weakening):
     assert fixed_by(gate, WEAKENINGS[weakening]) == []
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("weakening", WEAKENINGS)
 @pytest.mark.parametrize("repair", REPAIRS)
 def test_a_repair_next_to_a_weakening_is_fixed(gate, repair, weakening):

@@ -36,6 +36,7 @@ ONE_REPLICA = (": 6", ": 1", "LAW120")
 NO_BACKUP = ("14", "0", "OPS010")
 
 
+@pytest.mark.tier("ci", one_in=2)
 @pytest.mark.parametrize(
     ("shared", "pattern", "names", "text", "harm"),
     [
@@ -100,6 +101,7 @@ def siblings(layout: str, environments: str = "prod-eu prod-us") -> dict[str, st
     return {f"apps/{folder}/{name}": text for folder in ("cart", "shop") for name, text in files.items()}
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("folder", ["cart", "shop"])
 @pytest.mark.parametrize(
     ("layout", "file", "old", "new"),

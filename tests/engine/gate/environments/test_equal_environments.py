@@ -168,6 +168,7 @@ APPLICATION_SOURCE = {
 }
 
 
+@pytest.mark.tier("ci", one_in=2)
 @pytest.mark.parametrize(
     "files",
     [

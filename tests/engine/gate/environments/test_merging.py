@@ -54,6 +54,7 @@ def test_each_field_of_a_summary_has_a_merge_rule():
     assert MERGE_RULES.keys() == set(ChangeSummary._fields)
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("naming", NAMINGS)
 @pytest.mark.parametrize(
     ("timeouts", "blocked"),

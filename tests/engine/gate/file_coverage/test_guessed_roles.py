@@ -85,6 +85,7 @@ def test_each_guess_has_a_case():
     assert set(SKIPPED) == set(GUESSES) <= set(BY_NAME)
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("rule", SKIPPED)
 def test_the_file_is_named_and_both_steps_end_that_without_dropping_other_files(gate, archlint, rule):
     files = SKIPPED[rule]

@@ -58,6 +58,7 @@ def test_a_stage_passes_with_a_note(gate, layout, name, size):
     assert any(file in note and f"'{name}'" in note for note in gate.report["notes"])
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("layout", LAYOUTS)
 @pytest.mark.parametrize(("name", "size"), [("acme", "7"), ("dr", "1"), ("eu-west-1", "1"), ("common", "1")])
 def test_a_shared_file_or_a_possible_production_is_not_skipped(gate, layout, name, size):

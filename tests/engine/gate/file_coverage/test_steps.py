@@ -111,7 +111,7 @@ def test_the_printed_step_ends_it(incomplete, assert_passes, gate, case):
         assert "k8s/web.yaml" in {finding["file"] for finding in gate(*options, *added)}
 
 
-@pytest.mark.tier("ci", one_in=4)
+@pytest.mark.tier("ci", one_in=8)
 @pytest.mark.parametrize(("name", "title"), [(name, title) for name in SYSTEMS for title in SYSTEMS[name]["harmful"]])
 def test_the_step_for_each_skipped_edit_ends_it_and_keeps_the_findings(gate, name, title):
     change = SYSTEMS[name]["harmful"][title]
@@ -123,6 +123,7 @@ def test_the_step_for_each_skipped_edit_ends_it_and_keeps_the_findings(gate, nam
     assert not_judged(gate.report) == []
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("name", [*SYSTEMS, *(name for name in CASES if name.startswith(("unsupported", "remote")))])
 def test_the_step_of_an_audit_ends_it_and_keeps_the_findings(archlint, name):
     commit(SYSTEMS[name]["files"] if name in SYSTEMS else {"k8s/web.yaml": WEB, **CASES[name]["change"]})

@@ -49,7 +49,7 @@ def assert_shows_what_it_ignores(archlint, *options: str) -> None:
         assert {selector for selector in ignored if selector not in IGNORE.sub("", report)} == set()
 
 
-@pytest.mark.tier("ci", one_in=16)
+@pytest.mark.tier("ci", one_in=32)
 @pytest.mark.parametrize("case", RISKY, ids=str)
 def test_the_printed_ignores_are_for_shown_findings_and_accept_each_risk(archlint, stops, case):
     base, head = revisions_of(case)

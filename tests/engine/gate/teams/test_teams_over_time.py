@@ -301,6 +301,7 @@ def test_what_a_provider_accepts_for_its_caller_reaches_that_caller(company):
     assert [(risk["system"], risk["reason"]) for risk in register(company, "shop")] == [("shop", "a slow disk")]
 
 
+@pytest.mark.tier("ci", one_in=2)
 @pytest.mark.parametrize("edit", [("share: 100%", "rate: 650/s"), ("peak: 500/s", "peak: 650/s")])
 def test_an_accepted_risk_that_grows_is_stopped_until_the_printed_waiver_is_there(company, edit):
     accept_overload(company)
