@@ -14,6 +14,7 @@ from archlint.analysis.primitives.cold_caches import (
     EntryLoss,
     cold_reads,
     entry_losses,
+    further_read_limit,
     keeps_serving,
     left_for_reads,
     read_limit,
@@ -361,6 +362,8 @@ def _overload_finding(
         severity = ERROR
     else:
         severity = WARNING
+    is_capacity_enough = further_read_limit(store, analyses.capacity, capacity, cold.cold) is None
+    clears = tuple(_clears(field, loss, reads / read_share, cold.cold / read_share))
     return Finding(
         at=store,
         field=field,
@@ -380,7 +383,7 @@ def _overload_finding(
             Evidence("capacity", capacity, "/s"),
         ),
         formula="datastore reads after = reads before + cache hits at peak x share of entries lost",
-        clears=() if is_brief else tuple(_clears(field, loss, reads / read_share, cold.cold / read_share)),
+        clears=clears if is_capacity_enough and not is_brief else (),
         related=(Related(cache, "this cache loses entries", field="nodes"),),
         key=cache.name,
     )

@@ -10,9 +10,9 @@ from archlint.analysis.formulas.thresholds import NEAR, at_least, round_up
 from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.load.overload.breakers import FEW
 from archlint.analysis.load.overload.mitigations import calls_of_misses
-from archlint.analysis.primitives.cold_caches import left_for_reads
+from archlint.analysis.primitives.cold_caches import further_read_limit, left_for_reads
 from archlint.analysis.timing.usual_times import usual_time
-from archlint.checks.fixes.alternatives import advise_higher_limit, quoted_on_each, with_edits_of
+from archlint.checks.fixes.alternatives import advise_higher_limit, as_manual_step, quoted_on_each, with_edits_of
 from archlint.checks.fixes.bulkhead_sizes import places_for_bursts
 from archlint.checks.fixes.replica_counts import edit_instances
 from archlint.fix import manual_step, quoted_item
@@ -31,7 +31,14 @@ def cold_cache_remedy(
     """Return the advice to limit the misses, or to give the store the capacity for an empty cache."""
     if field in ("capacity.reads", "capacity.rate", "rate_limit", "replicas"):
         enough = _edit_capacity(store, capacity, cold_reads / left_for_reads(store, analyses.load))
-        more_capacity = f"Raise the capacity of '{store.label}' to " + enough + ", enough to handle an empty cache"
+        more_capacity = f"Raise the capacity of '{store.label}' to " + enough
+        further_limit = further_read_limit(store, analyses.capacity, capacity, cold_reads)
+        if further_limit is None:
+            more_capacity += ", enough to handle an empty cache"
+        else:  # a hot key's shard or a quota may still be full
+            reason = f"its reads have another limit of {show(further_limit, '/s')}, which `archlint headroom` shows"
+            more_capacity = as_manual_step(more_capacity + f". Then check again, because {reason}")
+            capacity = min(capacity, further_limit)
     else:
         more_capacity = advise_higher_limit(store, field, capacity, cold_reads)
     limit = (

@@ -165,6 +165,13 @@ def read_limit(store: Component, capacity: Capacity, cold: float = 0.0) -> Known
     return min(limits, key=lambda limit: limit.value[1]) if limits else declared
 
 
+def further_read_limit(store: Component, capacity: Capacity, declared: float, cold: float) -> float | None:
+    """Return the lowest limit on reads, besides the `declared` capacity, that the `cold` reads exceed; or None."""
+    rooms = (_reads_within(limit, store, capacity.load) for limit in capacity.limits_of(store))
+    # Evenly loaded shards only repeat the declared capacity.
+    return min((room for room in rooms if exceeds(cold, room) and not math.isclose(room, declared)), default=None)
+
+
 def _reads_within(limit: ThroughputLimit, store: Component, load: Load) -> float:
     """Return the reads per second that fit next to the other load on the limit; infinity if reads don't count."""
     cost = limit.costs.get((store, "reads")) or limit.costs.get((store, "total"))

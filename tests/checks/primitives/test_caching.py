@@ -75,3 +75,14 @@ def test_copies_survive_only_with_a_failover_that_acts_alone(failover: str, seve
 def test_profiles_weigh_a_missing_ttl(profile: str, severities: list[str]) -> None:
     report = lint(cached("strategy: aside", ""), profile=profile)
     assert [f.severity.label for f in of(report, "PRM110")] == severities
+
+
+@pytest.mark.parametrize(("key", "is_enough"), [("{name: id}", True), ("{name: id, hottest: 20%}", False)])
+def test_more_capacity_clears_a_cold_cache_only_without_a_full_hot_shard(key: str, is_enough: bool) -> None:
+    # A shard serves 1k/s. The hot one gets 20% + 80% / 16 of the reads, so it is full at 4k/s.
+    store = f"shards: 16, partition_key: {key}, capacity: {{reads: 16k/s}}, load: {{reads: 2400/s}}"
+    (finding,) = of(lint(cached("hit_ratio: 90%, load: {reads: 24k/s}", store)), "PRM112")
+    assert finding.path == "datastores.db.capacity.reads"
+    assert [clear.value for clear in finding.clears_when] == (["24000/s"] if is_enough else [])
+    assert bool(finding.alternatives[-1].edits) is is_enough
+    assert ("of 4k/s" in finding.remedy) is not is_enough
