@@ -485,6 +485,23 @@ def test_a_removed_store_is_accepted_by_name(gate, named, counts):
     assert (gate(*FILES, "--allow-new-ignores") == []) == counts
 
 
+@pytest.mark.parametrize(("module", "blocking"), [("", []), ("module.archive.", ["CHG001"])])
+def test_a_removed_store_is_not_accepted_by_its_namesake_in_a_module(gate, module, blocking):
+    commit({"main.tf": SOUND})
+    git("rm", "main.tf")
+    write({"NOTES.txt": f"# archlint: ignore[CHG001] {module}aws_db_instance.orders: its data has moved\n"})
+    assert codes(gate(*FILES, "--allow-new-ignores")) == blocking
+
+
+@pytest.mark.parametrize(("today", "is_accepted"), [("2027-03-01", True), ("2027-03-02", False)])
+def test_a_new_waiver_accepts_a_removed_store_through_its_last_day(gate, today, is_accepted):
+    manifest = "archlint: 1\nfrom: auto\nsystem: {name: shop}\n"
+    commit({"main.tf": SOUND + SOUND.replace("orders", "users"), "archlint.yaml": manifest})
+    waiver = "waivers: [{check: CHG001, reason: aws_db_instance.users is empty, owner: data, until: 2027-03-01}]\n"
+    write({"main.tf": SOUND, "archlint.yaml": manifest + waiver})
+    assert ("CHG001" not in codes(gate("--allow-new-ignores", "--today", today))) == is_accepted
+
+
 def test_a_secret_is_named_and_the_reviewer_sees_why_it_goes(gate, archlint):
     subject = "aws_secretsmanager_secret.db_1_password"
     commit({"main.tf": SOUND + 'resource "aws_secretsmanager_secret" "db_1_password" {}\n'})

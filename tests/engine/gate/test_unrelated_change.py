@@ -168,6 +168,19 @@ def test_an_ended_waiver_is_still_named(capsys):
     assert "2026-12-28" in capsys.readouterr().out
 
 
+def test_a_valid_waiver_does_not_hide_an_ended_one(capsys):
+    waivers = """\
+waivers:
+  - {check: PRM070, owner: me, reason: known, until: 2026-12-28}
+  - {check: LAW120, owner: me, reason: known, until: 2027-06-01}
+"""
+    commit_and_edit_readme({"archlint.yaml": MANIFEST + waivers})
+    main(HOOK)
+    report = capsys.readouterr().out
+    assert "2026-12-28" in report
+    assert "2027-06-01" not in report
+
+
 def test_a_machine_format_still_has_the_base_findings(capsys):
     commit_and_edit_readme()
     main([*HOOK, "--output", "json=report.json"])

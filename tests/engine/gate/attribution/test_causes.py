@@ -6,6 +6,7 @@ import pytest
 
 from tests.support.gate.documented_risks import CHANGES, GATE, LIVE, PUBLIC_WEB, RATES, files
 from tests.support.gate.repository import commit, edit, write
+from tests.support.gate.running import edits_of
 
 pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
@@ -28,6 +29,34 @@ def test_an_edit_of_a_deployment_file(archlint, old, new, cause):
     commit({"archlint.yaml": LIVE, "web.yaml": PUBLIC_WEB.replace("          env:", f"{PROBE}          env:")})
     edit("web.yaml", old, new)
     assert f"Changed: {cause}" in unwrapped_report(archlint)
+
+
+OVERLOADED = """\
+archlint: 1
+system: {name: shop}
+flows:
+  buy:
+    entry: web
+    peak: 3000/s
+services:
+  web:
+    replicas: 20
+    capacity:
+      per_replica: 100/s
+  mailer:
+    replicas: 3
+"""
+
+
+def test_each_small_edit_that_worsens_a_finding_is_a_cause(gate):
+    commit({"archlint.yaml": OVERLOADED})
+    # Each edit alone is within the gate's tolerance of 10%.
+    edit("archlint.yaml", "peak: 3000/s", "peak: 3150/s")
+    edit("archlint.yaml", "replicas: 20", "replicas: 19")
+    edit("archlint.yaml", "per_replica: 100/s", "per_replica: 95/s")
+    edit("archlint.yaml", "replicas: 3", "replicas: 4")
+    causes = edits_of(gate("--select", "LAW130"))
+    assert sorted((line, before) for _, line, _, before in causes) == [(6, "3000/s"), (9, "20"), (11, "100/s")]
 
 
 def test_findings_in_the_short_list_have_their_causes_too(archlint):

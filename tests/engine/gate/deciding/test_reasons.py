@@ -39,6 +39,12 @@ def test_a_renamed_workload_is_known_by_what_it_keeps(gate, head, is_new):
     assert ("LAW120" in codes(gate(*FILES))) == is_new
 
 
+@pytest.mark.parametrize(("name", "new"), [("tickets", []), ("bus-tickets", ["bus-tickets"])])
+def test_a_renamed_workload_may_drop_a_word_but_not_swap_one(gate, name, new):
+    change({"all.yaml": server("ferry-tickets")}, {"all.yaml": server(name, image="registry.example/store:2")})
+    assert [finding["component"] for finding in gate(*FILES, "--select", "LAW120")] == new
+
+
 def test_the_finding_of_a_host_stays_when_its_first_service_leaves(gate):
     services = [f"  {name}: {{image: {name}, restart: always, ports: ['80']}}\n" for name in ("api", "blog", "web")]
     change({"compose.yaml": "services:\n" + "".join(services)}, {"compose.yaml": "services:\n" + "".join(services[1:])})
