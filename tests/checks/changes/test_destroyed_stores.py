@@ -59,6 +59,8 @@ def test_rules_for_values_are_about_stores():
     [
         (item("Secret", "") + "<|type: kubernetes.io/tls>", True),
         (item("Secret", "") + "<|type: Opaque>", False),
+        (item("ConfigMap", "") + "data: {mode: <a|b>}\n<immutable: true|>", True),
+        (item("ConfigMap", "") + "data: {mode: <a|b>}\n<|immutable: true>", False),
         (item("Service", "clusterIP: <10.0.0.1|10.0.0.2>"), True),
         (item("Service", "<clusterIP: 10.0.0.1|>"), False),
         (item("PriorityClass", "", "scheduling.k8s.io/v1") + "value: <10|20>", True),

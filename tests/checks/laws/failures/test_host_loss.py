@@ -120,6 +120,14 @@ def test_a_quorum_must_survive_a_node(nodes, store, is_reported):
     assert bool(findings("LAW152", f"replicas: {nodes}", "replicas: 4, calls: [db]", rest)) == is_reported
 
 
+@pytest.mark.parametrize(("maximum", "advised"), [(2, "{min: 3, max: 3}"), (9, "{min: 3, max: 9}")])
+def test_the_advised_minimum_of_nodes_never_exceeds_the_maximum(maximum, advised):
+    """Three members keep their quorum only if each has its own node."""
+    store = "datastores: {db: {runs_on: [pool], technology: etcd, nodes: 3}}"
+    (finding,) = findings("LAW152", f"replicas: {{min: 2, max: {maximum}}}", "replicas: 4, calls: [db]", store)
+    assert f"`replicas: {advised}`" in finding.remedy
+
+
 @pytest.mark.parametrize(("peak", "nodes"), [(300, "2"), (400, "3"), (410, "6")])
 def test_a_single_node_is_advised_enough_nodes_for_its_guests(peak, nodes):
     """Six pods serve 100/s each. A lost node takes 3 of them on 2 nodes, 2 on 3 to 5 nodes, and 1 on 6."""

@@ -66,6 +66,13 @@ def test_quorums_that_do_not_meet_are_told_of_once() -> None:
     assert codes(report) == [("LIM161", "error")]
 
 
+@pytest.mark.parametrize(("factor", "majority"), [(3, "2"), (4, "3"), (5, "3"), (6, "4")])
+def test_the_advised_quorums_are_the_smallest_majority(factor: int, majority: str) -> None:
+    report = of(f", consistency: linearizable, replication: {{factor: {factor}, read_quorum: 1, write_quorum: 1}}")
+    (finding,) = (finding for finding in report.findings if finding.code == "LIM161")
+    assert [value.value for value in finding.advised] == [majority, majority]
+
+
 def test_local_levels_over_regions_are_not_summed_up() -> None:
     more = "topology: {regions: {eu: {zones: [eu-a]}, us: {zones: [us-a]}}}\n"
     levels = ", consistency: linearizable, replication: {factor: 6}, settings: {consistency: LOCAL_QUORUM}"

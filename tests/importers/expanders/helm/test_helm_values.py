@@ -62,6 +62,14 @@ def test_shared_values_lie_between_those_of_the_chart_and_of_production(tmp_path
     assert Rendered(tmp_path, {"values-prod.yaml": "replicaCount: 5"}).replicas == {"shop": 5}
 
 
+@pytest.mark.parametrize(("value", "replicas"), [("off", 1), ("no", 1), ('"off"', 3), ("'no'", 3)])
+def test_only_unquoted_words_are_booleans(tmp_path, value, replicas):
+    """Helm reads values as YAML 1.1, and a template's `if` takes any non-empty string as true."""
+    template = WEB.replace("{{ .Values.replicaCount }}", "{{ if .Values.ha }}3{{ else }}1{{ end }}")
+    files = {"Chart.yaml": CHART, "values.yaml": f"ha: {value}\n", "templates/web.yaml": template}
+    assert Rendered(tmp_path, files).replicas == {"shop": replicas}
+
+
 def test_one_chart_has_a_release_for_each_application_and_not_for_each_region(tmp_path):
     def values(image, count):
         return f"image: {{repository: {image}}}\nreplicaCount: {count}"

@@ -193,6 +193,24 @@ def test_keys_and_options_do_what_they_do_in_kustomize(tmp_path, text, expected)
     assert not build.gaps
 
 
+@pytest.mark.parametrize(
+    ("operation", "expected"),
+    [
+        ("op: replace, value: x", ["a", "x", "c"]),
+        ("op: add, value: x", ["a", "x", "b", "c"]),
+        ("op: remove", ["a", "c"]),
+    ],
+)
+def test_a_json_patch_edits_a_list_item_as_rfc_6902_specifies(tmp_path, operation, expected):
+    patch = f"[{{{operation}, path: /spec/template/spec/containers/0/args/1}}]"
+    files = {
+        "all.yaml": deployment("shop").replace("name: main,", "name: main, args: [a, b, c],"),
+        "kustomization.yaml": f"resources: [all.yaml]\npatches: [{{target: {{name: shop}}, patch: '{patch}'}}]",
+    }
+    (shop,) = built(tmp_path, files).resources
+    assert shop.part.at("spec", "template", "spec", "containers", 0, "args").value == expected
+
+
 def test_a_variable_gets_the_name_that_the_last_overlay_gives(tmp_path):
     base = "resources: [all.yaml]\nvars: [{name: DB, objref: {kind: Service, name: db, apiVersion: v1}}]"
     objects = (
