@@ -192,7 +192,6 @@ def test_what_a_team_switches_off_while_it_adopts_a_package_is_stopped(team):
     assert codes(team.gate({"archlint.toml": EXTEND + 'ignore = ["ACM001"]'})) == ["ACM001"]
 
 
-@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize(
     ("file", "old", "new", "sentence"),
     [

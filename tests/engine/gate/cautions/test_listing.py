@@ -166,8 +166,7 @@ FILE_EDITS = {
 }
 
 
-@pytest.mark.tier("ci", one_in=2)
-@pytest.mark.parametrize("is_live", [False, True])
+@pytest.mark.parametrize("is_live", [False, pytest.param(True, marks=pytest.mark.tier("ci", one_in=8))])
 @pytest.mark.parametrize("case", FILE_EDITS)
 def test_an_edit_of_a_deployment_file(cautions, case, is_live):
     file, base, head, harms = FILE_EDITS[case]

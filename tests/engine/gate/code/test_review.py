@@ -57,9 +57,17 @@ EDITS = {
 }
 
 
-@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("name", EDITS)
-@pytest.mark.parametrize("history", ["fresh", "shifted", "fingerprinted and shallow"])
+@pytest.mark.parametrize(
+    "history",
+    [
+        "fresh",
+        *(
+            pytest.param(history, marks=pytest.mark.tier("ci", one_in=8))
+            for history in ("shifted", "fingerprinted and shallow")
+        ),
+    ],
+)
 def test_one_edit(archlint, name, history):
     old, new, expected = EDITS[name]
     start()
@@ -111,9 +119,8 @@ HARMLESS = {
 }
 
 
-@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("name", HARMLESS)
-@pytest.mark.parametrize("has_fingerprints", [False, True])
+@pytest.mark.parametrize("has_fingerprints", [False, pytest.param(True, marks=pytest.mark.tier("ci", one_in=8))])
 def test_a_citation_survives(archlint, name, has_fingerprints):
     change, file = HARMLESS[name]
     start()

@@ -138,7 +138,6 @@ def test_code_that_has_moved_to_another_file(archlint, history, file):
     assert outcome(archlint) == {BLOCKED}
 
 
-@pytest.mark.tier("ci", one_in=2)
 @pytest.mark.parametrize("name", HARMS)
 def test_only_the_pasted_line_overrides_a_block(archlint, name):
     start(archlint)

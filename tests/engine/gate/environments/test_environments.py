@@ -36,7 +36,6 @@ ONE_REPLICA = (": 6", ": 1", "LAW120")
 NO_BACKUP = ("14", "0", "OPS010")
 
 
-@pytest.mark.tier("ci", one_in=2)
 @pytest.mark.parametrize(
     ("shared", "pattern", "names", "text", "harm"),
     [

@@ -168,7 +168,6 @@ APPLICATION_SOURCE = {
 }
 
 
-@pytest.mark.tier("ci", one_in=2)
 @pytest.mark.parametrize(
     "files",
     [

@@ -25,7 +25,6 @@ def edits(kind: str) -> list:
     ]
 
 
-@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize(("files", "change"), edits("harmful"))
 def test_a_harmful_edit_is_blocked_or_its_file_is_not_judged(gate, files, change):
     commit(files)
@@ -33,7 +32,6 @@ def test_a_harmful_edit_is_blocked_or_its_file_is_not_judged(gate, files, change
     assert gate(*FILES) or change[0] in not_judged(gate.report)
 
 
-@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize(("files", "change"), edits("harmless"))
 def test_a_harmless_edit_passes(gate, files, change):
     commit(files)

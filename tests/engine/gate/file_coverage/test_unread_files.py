@@ -156,7 +156,6 @@ def is_stopped_or_named(result, name):
     return "Passed" not in screen and (code == 1 or (code == 0 and f"Not checked: {name}" in screen))
 
 
-@pytest.mark.tier("ci", one_in=2)
 @pytest.mark.parametrize("set_up", SET_UPS)
 def test_a_harmful_edit_is_stopped_or_named(gate, set_up):
     manifests, options = SET_UPS[set_up]

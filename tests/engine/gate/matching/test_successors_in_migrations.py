@@ -254,7 +254,6 @@ def test_a_careful_migration_passes(gate, name):
     assert [finding["message"] for finding in gate("--allow-new-ignores")] == []
 
 
-@pytest.mark.tier("ci", one_in=2)
 @pytest.mark.parametrize(("name", "text", "field", "stops"), CARELESS)
 def test_a_forgotten_safeguard_is_named(archlint, name, text, field, stops):
     migrate(name, (text, ""))
