@@ -26,8 +26,22 @@ def retry_focus(edits: Sequence[Edit], paths: Sequence[str], after: Snapshot) ->
     if any(_acts_from_afar(old, new) or _acts_from_afar(new, old) for old, new in edits):
         return None
     neighbours = FileNeighbours(paths, lambda path: after(path).text)
-    near = ((old, new) for old, new in edits if new.language.is_source and neighbours.writes_near(new.path))
-    return {new.path for old, new in near if _code_of(old) != _code_of(new)}
+    focus: set[str] = set()
+    for old, new in edits:
+        files = _files_on_routes(old, new, neighbours) if new.language.is_source else set()
+        if files and _code_of(old) != _code_of(new):
+            focus |= files
+    return focus
+
+
+def _files_on_routes(old: CodeFile, new: CodeFile, neighbours: FileNeighbours) -> set[str]:
+    """Return the files of which a retried write passes through one, if an edit of this file adds it."""
+    files = {new.path} if neighbours.writes_near(new.path) else set()
+    # No route passes through an interface, or a file that only creates the provider's client. But it may need them.
+    files |= neighbours.writes_behind(new.path)
+    if not files and has_sign("payment provider", new.text) and not has_sign("payment provider", old.text):
+        return neighbours.writes_using(new.path)
+    return files
 
 
 def _code_of(file: CodeFile) -> list[tuple[int, str]]:

@@ -29,6 +29,15 @@ class FileNeighbours:
             near.update(far for used in self.used_by(path) for far in self.used_by(used))
         return set(filter(self._may_write, near))
 
+    def writes_behind(self, path: str) -> set[str]:
+        """Return the files with a possible write that may implement this file's interface."""
+        return set(filter(self._may_write, self._implementations(path)))
+
+    def writes_using(self, path: str) -> set[str]:
+        """Return the files with a possible write that may use this file. It reads all files."""
+        writing = (other for paths in self._paths_by_name.values() for other in paths if self._may_write(other))
+        return {other for other in writing if path in self.used_by(other)}
+
     def _find_used(self, path: str) -> frozenset[str]:
         text = self._read(path)
         words = set(re.findall(r"\w+", _plain_name(text)))
