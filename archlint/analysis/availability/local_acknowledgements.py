@@ -16,6 +16,7 @@ from archlint.analysis.replication.members import commits_by_majority, replicati
 from archlint.analysis.replication.writes import copies_awaited
 from archlint.analysis.technology import behaves
 from archlint.analysis.values import Known, Unknown
+from archlint.manifest.absent import present
 from archlint.records import NamedTuple
 from archlint.system.elements import Component, Datastore, stated
 
@@ -82,7 +83,8 @@ def _find(store: Datastore, kind: str, domain_of: DomainOf, analyses: HasMeasure
     crowded = [name for name, count in by_domain.items() if name and count >= awaited and required <= {name}]
     primary = domain_of(store.spec.primary)
     # Asynchronous members show that the team chooses who acknowledges, and so far only for today's primary.
-    has_chosen_members = any(member.mode == "async" for member in stated(store.spec, "replication.members") or ())
+    members = present(stated(store.spec, "replication.members")) or ()
+    has_chosen_members = any(member.mode == "async" for member in members)
     if not crowded or (has_chosen_members and primary not in crowded):
         return None
     domain = primary if primary is not None and primary in crowded else crowded[0]
