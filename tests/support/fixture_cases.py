@@ -22,7 +22,8 @@ class FixtureParts(NamedTuple):
 
 def parts_of(fixture: Path) -> FixtureParts:
     """Return a fixture's manifest, and the files that follow it after `--- # NAME`."""
-    manifest, *rest = (part and part.decode() for part in _NEXT_FILE.split(fixture.read_bytes()))
+    pieces = _NEXT_FILE.split(fixture.read_bytes())
+    manifest, *rest = (piece and piece.decode(errors="replace") for piece in pieces)  # one fixture is in Latin-1
     parts = FixtureParts(manifest, {}, {})
     for name, is_base, text in zip(rest[::3], rest[1::3], rest[2::3], strict=True):
         (parts.base_files if is_base else parts.files)[name] = text
