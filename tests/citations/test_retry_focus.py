@@ -35,5 +35,9 @@ def test_a_user_of_a_payment_is_in_focus_unless_only_a_comment_changes():
     assert focus_after("checkout.py", "1", "1  # no retries")[0] == set()
 
 
+def test_a_comment_that_names_a_provider_reads_no_more_files():
+    assert focus_after("views.py", "1", "2  # not for stripe") == (set(), {"views.py", "mail/service.py"})
+
+
 def test_a_retry_setting_may_act_anywhere():
     assert focus_after("views.py", "return 1", "Task.max_retries = 3")[0] is None

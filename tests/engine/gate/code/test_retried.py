@@ -157,6 +157,24 @@ def test_the_printed_line_ends_a_block(archlint, language):
     assert outcome(archlint) == set()
 
 
+@pytest.mark.parametrize("first_line", ["", "// TODO: use Stripe", "import Stripe from 'stripe';"])
+def test_a_client_file_completes_a_risk_even_if_it_already_named_the_provider(archlint, first_line):
+    # Until the file defines `onBehalfOf`, that helper may add a key.
+    payouts = (
+        "import { onBehalfOf, stripe } from './client';\nimport pRetry from 'p-retry';\n\n"
+        "export const payOut = (id, amount) => pRetry(() => stripe.payouts.create({ amount }, onBehalfOf(id)));\n"
+    )
+    client = (
+        "import Stripe from 'stripe';\n\nexport const stripe = new Stripe(process.env.KEY);\n"
+        "export const onBehalfOf = (id) => ({ stripeAccount: id });\n"
+    )
+    files = {"src/client.ts": f"{first_line}\n", "src/payouts.ts": payouts}
+    cite_language_of(files)
+    commit(files)
+    write({"src/client.ts": client})
+    assert len(blocks(archlint)) == 1
+
+
 @pytest.mark.tier("ci", one_in=16)
 @pytest.mark.parametrize("program", cases(PROGRAMS))
 def test_the_shortcuts_miss_no_file_that_completes_a_risk(archlint, program):
