@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from difflib import unified_diff
 
 from archlint.manifest.text.credentials import without_credentials
-from archlint.manifest.text.spans import newline_of
-
-_LINE = re.compile(r"[^\r\n]*(?:\r\n|\r|\n)|[^\r\n]+")
+from archlint.manifest.text.spans import lines_with_ends, newline_of
 
 
 def with_line_ends_of(old: str, new: str) -> str:
@@ -17,8 +14,8 @@ def with_line_ends_of(old: str, new: str) -> str:
     if not old:
         return new
     newline = newline_of(old)
-    old_lines = {line.rstrip("\r\n"): line for line in _LINE.findall(old) if line.endswith(("\r", "\n"))}
-    contents = (line.rstrip("\r\n") for line in _LINE.findall(new))
+    old_lines = {line.rstrip("\r\n"): line for line in lines_with_ends(old) if line.endswith(("\r", "\n"))}
+    contents = (line.rstrip("\r\n") for line in lines_with_ends(new))
     text = "".join(old_lines.get(content, content + newline) for content in contents)
     return text if old.endswith(("\r", "\n")) else text.rstrip("\r\n")
 
@@ -30,7 +27,7 @@ def difference(name: str, old: str, new: str) -> str:
 
 def diff_lines(name: str, old: str, new: str) -> Iterator[str]:
     """Yield the lines of the unified diff, each ending in LF. Credentials are not hidden."""
-    for line in unified_diff(_LINE.findall(old), _LINE.findall(new), name, name):
+    for line in unified_diff(lines_with_ends(old), lines_with_ends(new), name, name):
         if line.endswith("\n"):
             yield line
         elif line.endswith("\r"):

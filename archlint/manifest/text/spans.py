@@ -22,6 +22,7 @@ OPEN = 2**31
 """The extent of a collection whose end has not been read."""
 
 _BREAK = re.compile(r"\r\n|\r|\n")
+_LINE = re.compile(r"[^\r\n]*(?:\r\n|\r|\n)|[^\r\n]+")
 _PROPERTY = re.compile(r"(?:!<[^>]*>|[&!][^\s,\[\]{}]*)(?:\s+(?:#[^\r\n]*\s+)*)?")
 _TAG = re.compile(r"!<[^>]*>|![^\s,\[\]{}]*")
 _ANCHOR = re.compile(r"&[^\s,\[\]{}]+")
@@ -32,6 +33,11 @@ def newline_of(text: str, index: int = 0) -> str:
     """Return the end of the line at `index`. If that has none, return the first line's, or LF."""
     line_break = _BREAK.search(text, index) or _BREAK.search(text)
     return line_break[0] if line_break else "\n"
+
+
+def lines_with_ends(text: str) -> list[str]:
+    """Return the lines with their line ends. Unlike `splitlines`, it ends a line only at LF, CRLF and CR."""
+    return _LINE.findall(text)
 
 
 class Lines:

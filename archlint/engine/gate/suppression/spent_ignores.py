@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import re
 from collections.abc import Container
 from pathlib import Path
 
@@ -14,8 +13,7 @@ from archlint.files.errors import UsageError
 from archlint.files.git import repository_around
 from archlint.importers.reading.files import ParsedFile
 from archlint.manifest.text.decoding import decode_text, encoded_like
-
-_LINE = re.compile(r"[^\r\n]*(?:\r\n|\r|\n)|[^\r\n]+")
+from archlint.manifest.text.spans import lines_with_ends
 
 
 def without_spent_ignores(source: Source, names: Container[str]) -> Source:
@@ -24,7 +22,7 @@ def without_spent_ignores(source: Source, names: Container[str]) -> Source:
     `names` are the codes and slugs of the checks of changes.
     """
     text, problem = decode_text(source.content)
-    lines = [] if problem else _LINE.findall(text)  # bytes that are no text would be lost
+    lines = [] if problem else lines_with_ends(text)  # bytes that are no text would be lost
     ignores = [ignore for ignore in written_ignores(lines) if all(name in names for name in ignore.names)]
     comments = comments_in(ParsedFile(source.name, text)) if ignores else []
     commented = {comment.place.line for comment in comments}  # in a heredoc or a block of text, it is data
