@@ -8,6 +8,7 @@ from functools import cached_property
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
+from archlint.knowledge.languages import is_source_code
 from archlint.production.certainty import is_certain
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Origin, Part
 from archlint.production.references import references_of
@@ -41,7 +42,8 @@ class RevealedValues:
         for base, head in self._now_known:
             if _contains_origin(head, origin) and _fills_gap(_text_of(base), _text_of(head), value):
                 return True
-        if was_set:
+        # In source code, `${id}` is an expression that was read, and no variable of the deployment.
+        if was_set or is_source_code(origin.file.name):
             return False
         # Some formats, such as Compose, aren't kept as parsed objects, so look for variables in the raw lines.
         file = self._file(origin.file.name)

@@ -229,3 +229,29 @@ def test_editing_a_number_behind_an_unknown_condition_reveals_nothing(gate, base
     service = 'variable "big" {}\nresource "aws_ecs_service" "web" {\n  desired_count = var.big ? COUNTS\n}\n'
     change({"main.tf": service.replace("COUNTS", base)}, {"main.tf": service.replace("COUNTS", head)})
     assert ("LAW120" in codes(gate(*FILES))) == blocks
+
+
+CHARGE_IN_LOOP = """const stripe = require("stripe")(process.env.KEY);
+async function collect(id) {
+  for (let attempt = 0; attempt < 3; attempt++) {
+    try {
+      return await stripe.charges.create({ amount: 5 }, { idempotencyKey: %s });
+    } catch (error) {}
+  }
+}
+"""
+
+
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize("base", ["id", "`${id}`", "`pay-${id}`"])
+@pytest.mark.parametrize(
+    ("head", "expected"), [("`${id}-${attempt}`", ["PRM070"]), ("attempt", ["PRM070"]), ("`charge-${id}`", [])]
+)
+def test_a_template_string_in_code_is_no_unknown_variable(gate, base, head, expected):
+    worker = {
+        "compose.yaml": "services:\n  worker: {build: ., restart: always, command: node worker.js}\n",
+        "package.json": '{"dependencies": {"stripe": "17.0.0"}}',
+    }
+    commit(worker | {"worker.js": CHARGE_IN_LOOP % base})
+    write({"worker.js": CHARGE_IN_LOOP % head})
+    assert codes(gate(*FILES)) == expected
