@@ -1174,7 +1174,7 @@ BEHAVIOURS: Behaviours = {
     "minio": {"uses-erasure-coding": ((),), "is-an-object-store": ((),)},
     "mongodb": {"has-a-change-log": ((),), "can-hash-keys": ((),), "splits-by-range": ((),), "elects-by-majority": ((),), "has-one-leader": ((),), "keeps-abandoned-locks": ((),), "has-no-two-phase-commit": ((),), "upgrades-in-steps": ((),), "connects-to-every-shard": ((),)},
     "msk": {"balances-nodes-over-zones": ((),)},
-    "mysql": {"has-a-change-log": ((),), "lets-each-node-vote": (("group-replication",),), "has-one-leader": ((),), "locks-rows": ((),), "upgrades-in-steps": ((),), "has-connection-poolers": ((),)},
+    "mysql": {"has-a-change-log": ((),), "lets-each-node-vote": (("group-replication",),), "acknowledges-on-shutdown": (("replication",),), "has-one-leader": ((),), "locks-rows": ((),), "upgrades-in-steps": ((),), "has-connection-poolers": ((),)},
     "nats": {"pins-queues": (("jetstream",),), "leases-from-delivery": ((),), "deduplicates-by-id": (("jetstream",),), "needs-three-nodes": (("jetstream",),), "commits-by-majority": (("jetstream",),), "delivers-again": (("jetstream",),), "does-not-replicate": (("core",),), "has-no-two-phase-commit": ((),)},
     "neo4j": {"forms-a-cluster": ((),), "elects-by-majority": ((),)},
     "neon": {"spreads-over-zones": ((),), "shares-its-storage": ((),)},

@@ -318,7 +318,8 @@ _FIT: Mapping[str, Schema] = {
     "versions": _text_schema("Supported versions, such as `>=10`. The entry is also shown if no version is set"),
     "not_for": _list_schema(
         {"type": "string"},
-        "Excluded technologies, modes and tiers. Also accepts `elsewhere` (failover to another component or region), "
+        "Excluded technologies, modes, tiers and replication modes. "
+        "Also accepts `elsewhere` (failover to another component or region), "
         "`standby` (a datastore with a standby), `one-node` (a datastore that declares one node) and, on Kubernetes, "
         "`operated` (run by an operator), `other-controller` (no Deployment, StatefulSet or DaemonSet) and `keda`",
     ),

@@ -294,8 +294,8 @@ class Fit(NamedTuple):
     """Where a command may be printed.
 
     The manifest must show that `condition` holds. It must set no version outside `versions`, and none of `not_for`:
-    names of technologies, modes, tiers, `elsewhere` for a failover to another component or region, `standby` for a
-    store with one, or `one-node`. The component must offer what the command `needs`.
+    names of technologies, modes, tiers, replication modes, `elsewhere` for a failover to another component or region,
+    `standby` for a store with one, or `one-node`. The component must offer what the command `needs`.
     """
 
     condition: Condition = Condition()
@@ -510,6 +510,13 @@ class Technology(NamedTuple):
     def is_usual(self, mode: str | None) -> bool:
         """Return whether the technology may run in this mode when a manifest sets none."""
         return mode is None or not self.usual_modes or mode in self.usual_modes
+
+    @property
+    def mode_with_standbys(self) -> str | None:
+        """Return the only mode in which the nodes don't vote, if the technology has both kinds; otherwise None."""
+        voting = {behaviour.condition.mode for behaviour in self.behaviours if behaviour.does == "lets-each-node-vote"}
+        others = [mode for mode in self.modes if mode not in voting]
+        return others[0] if voting and len(others) == 1 else None
 
     def completed(self, setting: Setting) -> Setting:
         """Return the setting with its mode filled in, if its version allows only one mode."""

@@ -38,6 +38,13 @@ def _has_standby(store: Component) -> bool:
     return has_own_failover or stated(store.spec, "replication.mode") == "sync"
 
 
+def _declares_standby_replication(store: Component) -> bool:
+    """Return whether the manifest declares replication, and not a kind in which nodes vote or all accept writes."""
+    if stated(store.spec, "replication.voters") or replication_mode(store) in ("quorum", "multi-leader", NONE):
+        return False
+    return bool(replication_mode(store) or stated(store.spec, "replication") or store.replicas)
+
+
 class Commands:
     """Selects and fills in the catalogue's commands for one component.
 
@@ -166,7 +173,11 @@ class Commands:
         if runtime is None:
             return Setting()
         setting = Setting(runtime.mode and runtime.mode.lower(), runtime.version, tier_of(self._component))
-        return setting if self._technology is None else self._technology.completed(setting)
+        if self._technology is None:
+            return setting
+        if setting.mode is None and _declares_standby_replication(self._component):
+            setting = setting._replace(mode=self._technology.mode_with_standbys)
+        return self._technology.completed(setting)
 
     def _fits(self, fit: Fit) -> bool | None:
         """Return whether a command applies to the component's mode and version, or None if they aren't set."""
@@ -188,7 +199,7 @@ class Commands:
             *(runtime.lineage if runtime else ()),
             "elsewhere" if is_elsewhere else None,
             "standby" if _has_standby(self._component) else None,
-            "semi-sync" if replication_mode(self._component) == "semi-sync" else None,
+            replication_mode(self._component),
             "one-node" if stated(self._component.spec, "nodes") == 1 else None,
         }
 

@@ -54,7 +54,8 @@ from archlint.engine.findings.places import route_of
 from archlint.phrases import listed_fields, listed_names
 from archlint.plugin import show
 from archlint.queries.impact_shortages import assumed_shortages, scaling_text
-from archlint.queries.recovery.failover import has_own_standby, known_lost_writes
+from archlint.queries.recovery.failover import has_own_standby
+from archlint.queries.recovery.failover_cost import known_lost_writes
 from archlint.records import dataclass, replace
 from archlint.system.elements import (
     NONE,

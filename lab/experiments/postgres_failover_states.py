@@ -23,10 +23,11 @@ def _replicated(
     primary.sql(f"alter system set wal_keep_size = '{wal_keep_size}'; select pg_reload_conf()")  # standbys copy it
     primary.sql("create table orders (id int primary key)")
     standbys = [primary.add_standby(f"node{number}") for number in range(1, nodes)]
-    require_standbys(primary, _any_of(standbys), len(standbys))
+    setting = _any_of([primary, *standbys])
+    require_standbys(primary, setting, len(standbys))
     if on_every_node:
         for standby in standbys:
-            require_standbys(standby, _any_of([node for node in (primary, *standbys) if node is not standby]), 0)
+            require_standbys(standby, setting, 0)
     return [primary, *standbys]
 
 
@@ -56,10 +57,7 @@ def fail_over_twice(
     second, *standbys = _fail_over(first, standbys, command)
     acknowledged |= second.write(SECOND)
     servers.run("rm", "-r", first.name)
-    rebuilt = second.add_standby(first.name)
-    if on_every_node:
-        require_standbys(rebuilt, _any_of([second, *standbys]), 0)
-    standbys.append(rebuilt)
+    standbys.append(second.add_standby(first.name))  # the old primary, rebuilt with the new one's settings
     for standby in standbys:
         standby.disconnect()
     second.restart()
@@ -96,7 +94,7 @@ STATES = (
         finding=None,
         unsafe=partial(fail_over_twice, nodes=3, command=PROMOTE, on_every_node=False),
         advised=follow_fix_and_runbook,
-        steps=("on every node", "`ANY 1` of the others", "wal_keep_size", "primary_conninfo", "rebuilt"),
+        steps=("on every node", "these names and the primary's", "wal_keep_size", "primary_conninfo", "rebuilt"),
         variants=(("without `wal_keep_size`", partial(follow_fix_and_runbook, wal_keep_size="0")),),
     ),
     EndState(

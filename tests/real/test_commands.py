@@ -198,6 +198,36 @@ def test_postgresql_cancels_the_blocker_and_no_waiter(postgres, step):
     assert postgres.ask("SELECT count(note) FROM orders", "shop") == "0"
 
 
+def test_postgresql_leaves_a_commit_waiting_until_a_standby_has_it(postgres, step):
+    def run(words, **filled):
+        store = "technology: postgresql, nodes: 3, replication: semi-sync"
+        return step(store, words, postgres.port, client=postgres.client, **filled)
+
+    def configure(setting, port=None):
+        postgres.ask(f"ALTER SYSTEM {setting}", port=port)
+        postgres.ask("SELECT pg_reload_conf()", port=port)
+
+    postgres.ask("CREATE TABLE orders AS SELECT 1 AS id", "shop")
+    standby = postgres.standby("standby")
+    configure("SET synchronous_standby_names = 'ANY 1 (a, b)'")  # a stock standby is named walreceiver
+    until(lambda: postgres.ask("SHOW synchronous_standby_names"))
+    postgres.ask("CHECKPOINT")  # commits only wait once the checkpointer has read the setting
+    committer = postgres.session("committer", "UPDATE orders SET id = 2;", "IPC")
+    postgres.session("waiter", "SELECT id FROM orders FOR UPDATE;", "Lock")
+
+    assert run("wait for a standby") == "1|0"
+    assert "committer" in run("list the sessions")
+    assert run("terminate them", DATABASE="shop") == ""
+    assert run("cancel it", BLOCKER_PID=committer.backend) == ""
+    assert postgres.ask("SELECT id FROM orders", "shop") == "1"
+
+    address = f"host={LOOPBACK} port={postgres.port} user=postgres application_name=a"
+    configure(f"SET primary_conninfo = '{address}'", standby)
+    assert committer.communicate()[0] == ""  # a cancelled wait prints a warning
+    until(lambda: run("wait for a standby") == "0|1")
+    until(lambda: postgres.ask("SELECT id FROM orders", "shop", standby) == "2")
+
+
 def test_postgresql_promotes_the_newest_standby(postgres, step):
     def run(failover, words, port):
         return step(f"technology: postgresql@15, nodes: 3, {failover}", words, port, client=postgres.client)

@@ -52,6 +52,13 @@ _BY_REPLICATION_MODE = {
     "multi-leader": Topology.LEADERLESS,
 }
 
+_WITHOUT_A_PRIMARY: tuple[BehaviourName, ...] = (
+    "writes-on-every-node",
+    "keeps-partitions",
+    "uses-erasure-coding",
+    "does-not-replicate",
+)
+
 _ABSENT_FIELDS = {
     Topology.EMBEDDED: ("nodes", "zones", "failover", "replication", "on_partition"),
     Topology.INDEPENDENT: ("failover", "replication", "replication_factor", "voters"),
@@ -77,6 +84,11 @@ def topology_of(component: Component) -> Topology:
         if any(behaves(component, behaviour) for behaviour in behaviours):
             return topology
     return Topology.UNKNOWN
+
+
+def has_no_single_primary(component: Component) -> bool:
+    """Return whether no single node takes all of the component's writes."""
+    return any(behaves(component, behaviour) for behaviour in _WITHOUT_A_PRIMARY)
 
 
 def votes_only_on_failover(component: Component) -> bool:

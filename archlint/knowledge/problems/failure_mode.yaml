@@ -143,7 +143,7 @@
   looks: Writes fail and reads work. Errors mention a read-only node or a missing primary.
   first:
     - If failover is automatic, wait as long as it typically takes before you intervene.
-    - Before you promote a replica manually, make sure the old leader can't write.
+    - To fail over manually, first make sure the old leader can't write. Then compare the replicas, and promote the most up-to-date one.
   avoid:
     - Don't restart the old leader as a leader.
   prevent:
@@ -188,8 +188,10 @@
   figure: A scan of 100 GB at 500 MB/s takes 200 s. Ten of them at the same time take half an hour.
   looks: The database is busy although its load hasn't changed, and one statement tops the query list.
   first:
-    - "PostgreSQL: SELECT pid, now() - query_start AS age, query FROM pg_stat_activity WHERE state = 'active' ORDER BY age DESC."
+    - "PostgreSQL: SELECT pid, now() - query_start AS age, wait_event, query FROM pg_stat_activity WHERE state = 'active' ORDER BY age DESC."
     - "Cancel it (SELECT pg_cancel_backend(pid)). Then find out what sent it, or it will come back."
+  avoid:
+    - Do not cancel a commit that waits in SyncRep. That acknowledges it without a standby, so reconnect a standby instead.
   prevent:
     - Set a `statement_timeout`, and look at query plans when the data has grown tenfold.
   checks: [LIM122, LAW042]

@@ -316,13 +316,13 @@ commands:
     source: *client
   - step: position
     command: mariadb -h STANDBY --vertical -e "SHOW SLAVE STATUS"
-    target: each standby. The most up-to-date one has the highest Master_Log_File and Read_Master_Log_Pos. Wait for its Exec_Master_Log_Pos to catch up
+    target: each standby. The most up-to-date one has the highest Master_Log_File and Read_Master_Log_Pos. Wait for its Exec_Master_Log_Pos to catch up, or to stop rising in the state "has read all relay log", because the last transaction may be incomplete. Don't restart a standby or its replication first, because that can discard its relay log
     condition: {mode: replication}
     versions: ">=10.5"
     source: *client
   - step: failover
     command: mariadb -h STANDBY -e "STOP SLAVE; RESET SLAVE ALL; SET GLOBAL read_only = OFF"
-    afterwards: remove read_only from its configuration and startup arguments, or it rejects writes after a restart. If replication is semi-synchronous, turn on rpl_semi_sync_master_enabled there. Then repoint clients and the other standbys. Keep the old primary stopped until it is rebuilt as a read-only standby
+    afterwards: remove read_only from its configuration and startup arguments, or it rejects writes after a restart. If replication is semi-synchronous, turn on rpl_semi_sync_master_enabled there. Repoint the other standbys with MASTER_USE_GTID = slave_pos, or rebuild them if they have got ahead of the new primary, or if it ran without log_slave_updates. Then repoint clients. Keep the old primary stopped until it is rebuilt as a read-only standby
     target: the most up-to-date standby, once it has applied its whole relay log, because the command deletes that log
     condition: {mode: replication}
     versions: ">=10.5"
@@ -330,7 +330,7 @@ commands:
     source: *client
   - step: failover
     command: mariadb -h STANDBY -e "STOP SLAVE; RESET SLAVE ALL; SET GLOBAL rpl_semi_sync_master_enabled = ON; SET GLOBAL read_only = OFF"
-    afterwards: add rpl_semi_sync_master_enabled to its configuration, and remove read_only from there and its startup arguments, or a restart reverts them. Repoint the other standbys, because commits block until one connects, and then clients. Keep the old primary stopped until it is rebuilt as a read-only standby with rpl_semi_sync_master_enabled off
+    afterwards: add rpl_semi_sync_master_enabled to its configuration, and remove read_only from there and its startup arguments, or a restart reverts them. Repoint the other standbys with MASTER_USE_GTID = slave_pos, or rebuild them if they have got ahead of the new primary, or if it ran without log_slave_updates. Only repoint clients once Rpl_semi_sync_master_clients is at least 1, or their commits block. Keep the old primary stopped until it is rebuilt as a read-only standby, with the same settings but rpl_semi_sync_master_enabled off
     target: the most up-to-date standby, once it has applied its whole relay log, because the command deletes that log
     condition: {mode: replication}
     versions: ">=10.5"

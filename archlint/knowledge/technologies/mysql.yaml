@@ -437,37 +437,37 @@ commands:
     source: &server {title: "MySQL 9.6 and MariaDB 10.11, as their servers answer", year: 2026}
   - step: position
     command: mysql -h STANDBY --vertical -e "SHOW REPLICA STATUS"
-    target: each standby. The most up-to-date one has the highest Source_Log_File and Read_Source_Log_Pos. Wait for its Exec_Source_Log_Pos to catch up
+    target: each standby. The most up-to-date one has the highest Source_Log_File and Read_Source_Log_Pos. Wait for its Exec_Source_Log_Pos to catch up, or to stop rising in the state "has read all relay log", because the last transaction may be incomplete. Don't restart a standby first, because that can discard its relay log
     condition: {mode: replication, versions: ">=8.0.22"}
     source: *server
   - step: failover
     command: mysql -h STANDBY -e "STOP REPLICA; RESET REPLICA ALL; SET PERSIST super_read_only = OFF; SET PERSIST read_only = OFF"
-    afterwards: the persisted values override its configuration file, so persist super_read_only = ON if it becomes a standby again. If replication is semi-synchronous, turn on rpl_semi_sync_source_enabled there. Then repoint clients and the other standbys. Keep the old primary stopped until it is rebuilt as a read-only standby
+    afterwards: the persisted values override its configuration file, so persist super_read_only = ON if it becomes a standby again. If replication is semi-synchronous, turn on rpl_semi_sync_source_enabled there. Repoint the other standbys with SOURCE_AUTO_POSITION = 1, or rebuild them if GTIDs are off or they have got ahead of the new primary. Then repoint clients. Keep the old primary stopped until it is rebuilt as a read-only standby
     target: the most up-to-date standby, once it has applied its whole relay log, because the command deletes that log
     condition: {mode: replication, versions: ">=8.0.22"}
     not_for: [semi-sync]
     source: *server
   - step: failover
     command: mysql -h STANDBY -e "STOP REPLICA; RESET REPLICA ALL; SET PERSIST rpl_semi_sync_source_enabled = ON; SET PERSIST super_read_only = OFF; SET PERSIST read_only = OFF"
-    afterwards: the persisted values override its configuration file, so revert them if it becomes a standby again. Repoint the other standbys, because commits block until one connects, and then clients. Keep the old primary stopped until it is rebuilt as a read-only standby with rpl_semi_sync_source_enabled off
+    afterwards: the persisted values override its configuration file, so revert them if it becomes a standby again. Repoint the other standbys with SOURCE_AUTO_POSITION = 1, or rebuild them if GTIDs are off or they have got ahead of the new primary. Only repoint clients once Rpl_semi_sync_source_clients is at least 1, or their commits block. Keep the old primary stopped until it is rebuilt as a read-only standby, with the same plugins and settings but rpl_semi_sync_source_enabled off
     target: the most up-to-date standby, once it has applied its whole relay log, because the command deletes that log. With the older semisync_master plugin, the variable is rpl_semi_sync_master_enabled
     condition: {mode: replication, versions: ">=8.0.26"}
     source: *server
   - step: position
     command: mysql -h STANDBY --vertical -e "SHOW SLAVE STATUS"
-    target: each standby. The most up-to-date one has the highest Master_Log_File and Read_Master_Log_Pos. Wait for its Exec_Master_Log_Pos to catch up
+    target: each standby. The most up-to-date one has the highest Master_Log_File and Read_Master_Log_Pos. Wait for its Exec_Master_Log_Pos to catch up, or to stop rising in the state "has read all relay log", because the last transaction may be incomplete. Don't restart a standby first, because that can discard its relay log
     condition: {mode: replication, versions: "<8.1"}
     source: *server
   - step: failover
     command: mysql -h STANDBY -e "STOP SLAVE; RESET SLAVE ALL; SET GLOBAL read_only = OFF"
-    afterwards: remove read_only and super_read_only from its configuration, startup arguments and any persisted variables, or it rejects writes after a restart. If replication is semi-synchronous, turn on rpl_semi_sync_master_enabled there. Then repoint clients and the other standbys. Keep the old primary stopped until it is rebuilt as a read-only standby
+    afterwards: remove read_only and super_read_only from its configuration, startup arguments and any persisted variables, or it rejects writes after a restart. If replication is semi-synchronous, turn on rpl_semi_sync_master_enabled there. Repoint the other standbys with MASTER_AUTO_POSITION = 1, or rebuild them if GTIDs are off or they have got ahead of the new primary. Then repoint clients. Keep the old primary stopped until it is rebuilt as a read-only standby
     target: the most up-to-date standby, once it has applied its whole relay log, because the command deletes that log
     condition: {mode: replication, versions: "<8.1"}
     not_for: [semi-sync]
     source: *server
   - step: failover
     command: mysql -h STANDBY -e "STOP SLAVE; RESET SLAVE ALL; SET GLOBAL rpl_semi_sync_master_enabled = ON; SET GLOBAL read_only = OFF"
-    afterwards: add rpl_semi_sync_master_enabled to its configuration, and remove read_only and super_read_only from there, its startup arguments and any persisted variables, or a restart reverts them. Repoint the other standbys, because commits block until one connects, and then clients. Keep the old primary stopped until it is rebuilt as a read-only standby with rpl_semi_sync_master_enabled off
+    afterwards: add rpl_semi_sync_master_enabled to its configuration, and remove read_only and super_read_only from there, its startup arguments and any persisted variables, or a restart reverts them. Repoint the other standbys with MASTER_AUTO_POSITION = 1, or rebuild them if GTIDs are off or they have got ahead of the new primary. Only repoint clients once Rpl_semi_sync_master_clients is at least 1, or their commits block. Keep the old primary stopped until it is rebuilt as a read-only standby, with the same plugins and settings but rpl_semi_sync_master_enabled off
     target: the most up-to-date standby, once it has applied its whole relay log, because the command deletes that log
     condition: {mode: replication, versions: "<8.0.26"}
     source: *server
@@ -496,6 +496,7 @@ settings:
 behaviours:
   - {does: has-a-change-log, source: {title: "Debezium documentation: Source connectors", url: "https://github.com/debezium/debezium/blob/00b80a74a0bc8e9f6d28f0244b4e1f3308ecc719/documentation/modules/ROOT/pages/connectors/index.adoc", year: 2026}}
   - {does: lets-each-node-vote, condition: {mode: group-replication}, source: {title: "MySQL manual: Group Replication, fault-tolerance", url: "https://dev.mysql.com/doc/refman/en/group-replication-fault-tolerance.html", year: 2026}}
+  - {does: acknowledges-on-shutdown, condition: {mode: replication}, note: with semi-synchronous replication, source: {title: "MySQL source: semisync_source.cc, commitTrx", url: "https://github.com/mysql/mysql-server/blob/1527e8b8292b9bc576026e52c27feec29cd06b00/plugin/semisync/semisync_source.cc", year: 2026}}
   - {does: has-one-leader, source: {title: "MySQL 9.7 manual: Replication", url: "https://dev.mysql.com/doc/refman/9.7/en/replication.html", year: 2026}}
   - {does: locks-rows, note: with InnoDB, source: {title: "MariaDB documentation: FOR UPDATE", url: "https://mariadb.com/docs/server/reference/sql-statements/data-manipulation/selecting-data/for-update", year: 2026}}
   - {does: upgrades-in-steps, source: {title: "Amazon RDS user guide: Upgrading the MySQL DB engine", url: "https://github.com/awsdocs/amazon-rds-user-guide/blob/54bfadefdf15/doc_source/USER_UpgradeDBInstance.MySQL.md", year: 2023}}

@@ -9,17 +9,18 @@ behaviours:
   - {does: fails-over, source: {title: "Patroni documentation: Replication modes", url: "https://patroni.readthedocs.io/en/latest/replication_modes.html", year: 2026}}
 
 commands:
+  # `patronictl list` rounds the lag to MB, so it shows 0 for a standby that lacks thousands of rows.
   - step: position
-    command: patronictl -c CONFIG_FILE list CLUSTER
-    target: the cluster. Look for the standby with the least lag
+    command: psql -h STANDBY -d postgres -c "SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) AS position"
+    target: each standby. The most up-to-date one has the highest WAL position
     not_for: [elsewhere]
-    source: &patronictl {title: "Patroni documentation: patronictl", url: "https://github.com/patroni/patroni/blob/master/docs/patronictl.rst", year: 2026}
+    source: {title: "PostgreSQL documentation: System administration functions", url: "https://www.postgresql.org/docs/current/functions-admin.html", year: 2025}
   - step: failover
     command: patronictl -c CONFIG_FILE failover CLUSTER --candidate STANDBY
     afterwards: Patroni records the new leader. Check that the other standbys follow it, and start the old primary only through Patroni, with the cluster unpaused, so that it can't accept writes
-    target: the most up-to-date standby
+    target: the most up-to-date standby, by its member name
     not_for: [elsewhere]
-    source: *patronictl
+    source: {title: "Patroni documentation: patronictl", url: "https://github.com/patroni/patroni/blob/master/docs/patronictl.rst", year: 2026}
 
 guarantees:
   - gives: DurableWrite

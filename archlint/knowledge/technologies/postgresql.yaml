@@ -359,7 +359,7 @@ guarantees:
     key: synchronous_standby_names
     default: "none"
     kept_by: ["*"]
-    remedy: Run two standbys, and on every node set `synchronous_standby_names` to `ANY 1` of the others. With only one standby, its failure blocks all commits.
+    remedy: Run two standbys, and on every node set `synchronous_standby_names` to `ANY 1` of all node names. With only one standby, its failure blocks all commits.
     otherwise: commits don't wait for a standby, so a failover loses the latest ones
     source: {title: "PostgreSQL 16 documentation: Write-ahead log settings", url: "https://www.postgresql.org/docs/16/runtime-config-wal.html", year: 2024}
   # Patroni's strict mode, wherever a manifest shows that Patroni or a similar failover manager runs the server.
@@ -433,6 +433,19 @@ signals:
   - {shows: longest transaction, query: 'max(pg_stat_activity_max_tx_duration{$exporter})', above: 300, unit: s, source: *exporter}
   - {shows: replication lag, query: 'max(pg_replication_lag_seconds{$exporter})', above: 1, of: rpo, unit: s, needs: nodes, source: *exporter}
 actions:
+  - when: commits hang
+    do: check whether they wait for a standby, and reconnect one if they do
+    command: >-
+      psql -h $host -d postgres -c "SELECT count(*) AS waiting_commits, (SELECT count(*) FROM pg_stat_replication
+      WHERE state = 'streaming' AND sync_state IN ('sync', 'quorum')) AS synchronous_standbys FROM pg_stat_activity
+      WHERE wait_event = 'SyncRep'"
+    target: the primary. A stalled standby still counts until wal_sender_timeout. Don't cancel or terminate a commit that waits in SyncRep, because that commits it without a standby, and the next failover can lose it
+    cost: none
+    undo: not needed
+    versions: ">=10"
+    not_for: [async, one-node]
+    needs: shell
+    source: {title: "PostgreSQL 15 and 18, as their servers answer", year: 2027}
   - when: queries are blocked or connections are running out
     do: list the sessions that block others or are idle in a transaction
     command: >-
@@ -449,7 +462,7 @@ actions:
     command: >-
       psql -h $host -d DATABASE -c "SELECT pid, pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database()
       AND backend_type = 'client backend' AND application_name <> 'pg_dump' AND state LIKE 'idle in transaction%'
-      AND state_change < now() - interval '5 minutes'"
+      AND state_change < now() - interval '5 minutes' AND wait_event IS DISTINCT FROM 'SyncRep'"
     target: DATABASE on the same node. Other databases and pg_dump backups aren't affected
     cost: their uncommitted work is lost
     undo: "not needed: clients reconnect"
@@ -459,9 +472,9 @@ actions:
     do: cancel it, unless it is a migration that must finish
     command: >-
       psql -h $host -d postgres -c "SELECT pid, pg_cancel_backend(pid) FROM pg_stat_activity WHERE pid = BLOCKER_PID
-      AND state = 'active' AND cardinality(pg_blocking_pids(pid)) = 0
+      AND state = 'active' AND wait_event IS DISTINCT FROM 'SyncRep' AND cardinality(pg_blocking_pids(pid)) = 0
       AND pid IN (SELECT unnest(pg_blocking_pids(pid)) FROM pg_stat_activity)"
-    target: the same node. The command does nothing if BLOCKER_PID is itself blocked or is no longer blocking anything
+    target: the same node. The command does nothing if BLOCKER_PID is itself blocked or is no longer blocking anything. It also skips a commit that waits for a standby, so reconnect one instead
     cost: the query fails, and its transaction is rolled back
     undo: "not needed: the caller can retry"
     versions: ">=10"
@@ -479,7 +492,7 @@ commands:
     source: *signalling
   - step: failover
     command: psql -h STANDBY -d postgres -c "SELECT pg_promote()"
-    afterwards: check that no startup script recreates standby.signal or clones the old primary again. If replication is synchronous, check that it has synchronous_standby_names before clients connect, or the next failover loses commits. Repoint clients, and primary_conninfo on the other standbys, because synchronous commits block until one connects. Keep the old primary stopped until it is rebuilt as a standby
+    afterwards: check that no startup script recreates standby.signal or clones the old primary again. If replication is synchronous, check that it has synchronous_standby_names before clients connect, or the next failover loses commits. Repoint primary_conninfo on the other standbys, because synchronous commits block until one connects, and then clients. Each standby must keep its application_name, and needs any replication slot recreated. Rebuild one that has got ahead of the new primary, because it can't follow. Keep the old primary stopped until it is rebuilt as a standby, under its own name
     target: the most up-to-date standby, unless Patroni or an operator manages it
     condition: {versions: ">=12"}
     not_for: *promoted_by_others

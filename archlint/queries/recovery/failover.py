@@ -5,38 +5,35 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.availability.local_acknowledgements import local_acknowledgements
-from archlint.analysis.availability.lost_writes import seconds_lost_in_failover
-from archlint.analysis.capabilities.unreplicated_commits import gap_in_synchronous_replication
 from archlint.analysis.machines import is_managed
 from archlint.analysis.operations.platforms import offers
 from archlint.analysis.replication.awaited_copies import uses_patroni
 from archlint.analysis.replication.failover import has_two_failovers, is_automatic
 from archlint.analysis.replication.members import replication_mode
-from archlint.analysis.replication.recovery import failover_time, node_failover_time
+from archlint.analysis.replication.recovery import node_failover_time
 from archlint.analysis.replication.redundancy import redundancy, shortfall_of_nodes
+from archlint.analysis.replication.topology import has_no_single_primary
 from archlint.analysis.requests.standbys import failover_controllers, failover_targets
-from archlint.analysis.technology import behaves, key_in_version_of, known_technology, running, runs
+from archlint.analysis.technology import does, key_in_version_of, known_technology, running, runs
 from archlint.analysis.values import Known
-from archlint.knowledge.behaviours import BehaviourName
 from archlint.phrases import listed_names
 from archlint.plugin import show
 from archlint.queries.commands import Commands, fails_over_elsewhere
+from archlint.queries.recovery.failover_cost import cost_of_takeover, known_lost_writes
 from archlint.queries.recovery.step import NO_COST, NOT_NEEDED, ON_CALL, RecoveryStep, with_command
 from archlint.records import replace
 from archlint.system.elements import NONE, Broker, Cache, Component, Datastore, Network, Service, stated, works
 
-_WITHOUT_A_PRIMARY: tuple[BehaviourName, ...] = (
-    "writes-on-every-node",
-    "keeps-partitions",
-    "uses-erasure-coding",
-    "does-not-replicate",
-)
+_NEWEST_STANDBY = "the most up-to-date standby"
 _KEEP_PROMOTION = (
     "check that the new primary keeps its role after a restart, and that clients and other standbys follow it. "
     "Don't let the old primary come back as a second writer"
 )
 _KEEP_SWITCH = "update any deployment files that set the old roles or address, or the next deploy may revert the switch"
+_KEEP_STOPPED = (
+    "the old primary, even if it seems to be down. Make sure that it has exited, and that nothing restarts it. "
+    "Force a shutdown that hangs. If you can't reach it, power it off or cut it off from the network"
+)
 
 
 def failover_steps(component: Component, commands: Commands, analyses: Analyses, owner: str) -> Iterator[RecoveryStep]:
@@ -69,11 +66,6 @@ def prefers_failover(component: Component) -> bool:
     technology = known_technology(component)
     serves_from_memory = isinstance(component, Cache) or (technology is not None and technology.kinds[0] == "cache")
     return _has_primary_and_standby(component) and bool(serves_from_memory or is_automatic(component))
-
-
-def _has_no_single_primary(component: Component) -> bool:
-    """Return whether no single node takes all of the component's writes."""
-    return any(behaves(component, behaviour) for behaviour in _WITHOUT_A_PRIMARY)
 
 
 def _has_provider_managed_nodes(component: Component) -> bool:
@@ -109,7 +101,7 @@ def wait_step(component: Component, analyses: Analyses, commands: Commands) -> R
     if isinstance(component, Service | Network):
         do = f"if its active instances fail, {wait} for {_standby_name(component)} to take over"
         return RecoveryStep(do, command="", cost="nothing is processed until then", undo=NOT_NEEDED, by=ON_CALL)
-    lost = "a node" if _has_no_single_primary(component) else "its primary"
+    lost = "a node" if has_no_single_primary(component) else "its primary"
     do = f"if {lost} is lost, {wait} for automatic failover, then confirm that it worked"
     cost = ", and ".join(filter(None, ("writes fail until then", known_lost_writes(component, analyses))))
     step = RecoveryStep(do, command="", cost=cost, undo=NOT_NEEDED, by=ON_CALL)
@@ -119,7 +111,7 @@ def wait_step(component: Component, analyses: Analyses, commands: Commands) -> R
 def manual_failover_steps(
     component: Component, commands: Commands, analyses: Analyses, owner: str
 ) -> Iterator[RecoveryStep]:
-    """Yield the steps to choose a standby and switch to it.
+    """Yield the steps to stop the old primary, choose a standby and switch to it.
 
     They get commands only for a declared failover that the team performs itself, and not for a service or network.
     Otherwise `needs` may say what the manifest lacks for a command.
@@ -137,13 +129,31 @@ def manual_failover_steps(
     elif _has_no_standby(component):
         yield replace(promote, needs="the standby in `nodes`")
     else:
-        do = "if its primary is lost, find the most up-to-date standby"
-        find_standby = with_command(
-            commands, RecoveryStep(do, command="", cost=NO_COST, undo=NOT_NEEDED, by=ON_CALL, known=True), "position"
-        )
-        if find_standby.command:
-            yield find_standby
-        yield with_command(commands, promote, "failover")
+        yield from _steps_with_commands(component, commands, promote)
+
+
+def _steps_with_commands(component: Component, commands: Commands, takeover: RecoveryStep) -> Iterator[RecoveryStep]:
+    """Yield the takeover with its command. If a command compares the standbys, each part is a step of its own."""
+    if commands.fitting("position") is None:
+        yield with_command(commands, takeover, "failover")
+        return
+    has_shell = offers(component, "shell")
+    # The order matters: while the old primary runs, another standby can overtake the one that was ahead.
+    yield RecoveryStep(
+        _fence(component),
+        command="",
+        cost=NO_COST,
+        undo="start it again, but only if no standby has been promoted",
+        by=takeover.by,
+        target=_KEEP_STOPPED if has_shell else "",
+        _prepares_failover=True,
+    )
+    once_stopped = f"if you were able to stop {'the old primary' if has_shell else 'all writers'}"
+    do = f"{once_stopped}, find {_NEWEST_STANDBY}"
+    compare = RecoveryStep(do, command="", cost=NO_COST, undo=NOT_NEEDED, by=ON_CALL, _prepares_failover=True)
+    yield with_command(commands, compare, "position")
+    do = f"{once_stopped}, promote {_standby_name(component, _NEWEST_STANDBY)}"
+    yield with_command(commands, replace(takeover, do=do), "failover")
 
 
 def lost_controller_steps(component: Component, analyses: Analyses, owner: str) -> Iterator[RecoveryStep]:
@@ -159,8 +169,8 @@ def _takeover_step(component: Component, analyses: Analyses, owner: str, conditi
         do = f"if its active instances fail{condition}, stop them, then switch to {_standby_name(component)}"
         return RecoveryStep(do, command="", cost="nothing is processed until then", undo=NOT_NEEDED, by=ON_CALL)
     # Always state the cost of a manual failover: two leaders lose more than the wait does.
-    cost = _cost_of_takeover(component, analyses)
-    if _has_no_single_primary(component):
+    cost = cost_of_takeover(component, analyses)
+    if has_no_single_primary(component):
         standby = _standby_name(component, "its healthy nodes")
         do = f"if it stays down{condition}, stop all writers, then switch to {standby}"
         return RecoveryStep(
@@ -172,16 +182,24 @@ def _takeover_step(component: Component, analyses: Analyses, owner: str, conditi
             kind="failover",
             afterwards=_KEEP_SWITCH,
         )
-    lost = "all its nodes in the region are" if has_two_failovers(component) else "its primary is"
-    # A provider may be unable to stop a primary that it has lost.
-    fence = "stop the old primary so it can't accept writes" if offers(component, "shell") else "stop all writers"
-    standby = _standby_name(component, "the most up-to-date standby")
-    do = f"if {lost} lost{condition}, {fence}, then promote {standby}"
+    promote = "promote" if failover_targets(component) else "find and promote"
+    do = f"{_fence(component, condition)}, then {promote} {_standby_name(component, _NEWEST_STANDBY)}"
     undo = "rebuild the old primary as a standby, then fail back"
     afterwards = _KEEP_PROMOTION if offers(component, "shell") else _KEEP_SWITCH
     if keep_waiting := _check_that_commits_wait(component):
         afterwards = f"{keep_waiting}. Then {afterwards}"
     return RecoveryStep(do, command="", cost=cost, undo=undo, by=owner, kind="failover", afterwards=afterwards)
+
+
+def _fence(component: Component, condition: str = "") -> str:
+    """Return when to start a manual failover, and the instruction after which no more writes are acknowledged."""
+    lost = "all its nodes in the region are" if has_two_failovers(component) else "its primary is"
+    when = f"if {lost} lost{condition}"
+    if not offers(component, "shell"):
+        return f"{when}, stop all writers"  # a provider may be unable to stop a primary that it has lost
+    if does(component, "acknowledges-on-shutdown") is not False and replication_mode(component) != "async":
+        return f"{when}, stop the old primary with SIGKILL (a clean shutdown acknowledges commits that no standby has)"
+    return f"{when}, stop the old primary so it can't accept writes"
 
 
 def _standby_name(component: Component, unnamed: str = "a standby") -> str:
@@ -203,7 +221,7 @@ def _provider_failover_steps(
     step = RecoveryStep(
         do,
         command="",
-        cost=_cost_of_takeover(component, analyses),
+        cost=cost_of_takeover(component, analyses),
         undo=back,
         by=owner,
         kind="failover",
@@ -222,39 +240,6 @@ def _needs_controller_or_other_technology(component: Component) -> bool:
     runtimes = running(component), running(standby)
     technologies = {runtime.slug if runtime else None for runtime in runtimes}
     return stated(component.spec, "failover.controller") is not None or len(technologies) > 1
-
-
-def _cost_of_takeover(component: Component, analyses: Analyses) -> str:
-    """Return in words how long a manual failover takes, and which writes it can lose."""
-    # The time of an automatic failover says nothing about a manual one.
-    time = None if stated(component.spec, "failover.automatic") else failover_time(component)
-    cost = _lost_writes(component, analyses) or "no acknowledged write is lost"
-    return cost if time is None else f"it takes {show(time.seconds, 's')}, and {cost}"
-
-
-def known_lost_writes(store: Component, analyses: Analyses) -> str:
-    """Return in words which writes a datastore's failover can lose, or "" if its declared replication shows none."""
-    if not isinstance(store, Datastore):
-        return ""
-    is_known = replication_mode(store) == "async" or seconds_lost_in_failover(store, analyses.geography) is not None
-    return _lost_writes(store, analyses) if is_known else ""
-
-
-def _lost_writes(component: Component, analyses: Analyses) -> str:
-    """Return in words which writes a failover may lose, or "" if it is known to lose none."""
-    lag = seconds_lost_in_failover(component, analyses.geography)
-    if lag is None:
-        return "recent writes may be lost"
-    if lag:
-        writes = analyses.load.writes(component)
-        count = f" ({show(writes.value * lag)} at peak)" if isinstance(writes, Known) and writes.value else ""
-        return f"the last {show(lag, 's')} of writes{count} may be lost"
-    if gap_in_synchronous_replication(component, analyses):
-        return "writes that were committed without a standby may be lost"
-    for local in local_acknowledgements(component, analyses.geography, analyses):
-        if not local.is_only_domain:
-            return f"recent writes may be lost if all of {local.kind} '{local.domain}' is down"
-    return ""
 
 
 def _check_that_commits_wait(component: Component) -> str:

@@ -17,7 +17,7 @@ FORBIDDEN = {
 
 def objection_to(step: RecoveryStep, findings: Iterable[ReportedFinding]) -> str | None:
     """Return the warning against a step if one of its component's findings forbids it, or None."""
-    codes, warning = FORBIDDEN.get(step.kind, ((), ""))
+    codes, warning = FORBIDDEN.get(step.procedure, ((), ""))
     for finding in findings:
         if finding.code not in codes:
             continue

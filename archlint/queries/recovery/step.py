@@ -36,11 +36,17 @@ class RecoveryStep:
     afterwards: str = ""
     _needs_no_undo: bool = False
     _loses_data: bool = False
+    _prepares_failover: bool = False
+
+    @property
+    def procedure(self) -> str:
+        """Return its `kind`, or `failover` for a step that is only useful if the promotion follows."""
+        return "failover" if self._prepares_failover else self.kind
 
     @property
     def risks_data(self) -> bool:
-        """Return whether the step can lose writes, or must fence the old primary."""
-        return self._loses_data or self.kind == "failover"
+        """Return whether the step can lose writes, or is part of a failover."""
+        return self._loses_data or self.procedure == "failover"
 
     def without_placeholders(self) -> RecoveryStep:
         """Return the step with "" for each detail that doesn't apply to it."""

@@ -41,4 +41,4 @@ def _with_findings(page: RunbookPage, findings: list[ReportedFinding]) -> Runboo
     risks = [RunbookLine(f"{finding.message} ({finding.code}).") for finding in findings[:RISKS]]
     if len(findings) > RISKS:
         risks.append(RunbookLine(f"To see {len(findings) - RISKS} more, run archlint check."))
-    return replace(page, steps=tuple(steps), avoid=(*avoid, *rest), risks=tuple(risks))
+    return replace(page, steps=tuple(steps), avoid=(*dict.fromkeys(avoid), *rest), risks=tuple(risks))

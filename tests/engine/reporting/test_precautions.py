@@ -84,6 +84,26 @@ def test_a_precaution_depends_on_the_technology_and_on_who_runs_it(body, technol
     assert harms(body % technology, field) == expected
 
 
+@pytest.mark.parametrize(
+    "store",
+    ["nodes: 2, replication: async, failover: {automatic: true}, rpo: 0s", "nodes: 1"],
+    ids=["LAW013", "LAW120"],
+)
+@pytest.mark.parametrize(
+    ("technology", "steps"),
+    [
+        ("postgresql", ["application_name", "pg_stat_replication", "synchronous_standby_names"]),
+        ("mysql", ["plugins", "IO thread", "Rpl_semi_sync_source_clients", "rpl_semi_sync_source_enabled"]),
+        ("mariadb", ["IO thread", "Rpl_semi_sync_master_clients", "rpl_semi_sync_master_enabled"]),
+    ],
+)
+def test_the_standbys_are_checked_before_the_primary_waits_for_them(technology, store, steps):
+    findings = lint(HEAD + WITH_STORE % f"{technology}, {store}").findings
+    ways = [way for finding in findings for way in finding.alternatives if "semi-sync" in way.text]
+    [caution] = {precaution.sentence for way in ways for precaution in way.precautions}
+    assert sorted(steps, key=caution.index) == steps
+
+
 @pytest.mark.parametrize("database", OLD_MANAGED_DATABASES)
 def test_a_major_upgrade_of_a_managed_database_warns_of_downtime(database):
     (finding,) = lint(HEAD + WITH_STORE % database, select=("OPS103",)).findings

@@ -358,7 +358,7 @@ def test_each_page_begins_with_who_how_long_and_what_to_do(folder, capsys, optio
     [
         ("{technology: postgresql, nodes: 1}", "If a node has stopped"),
         ("{technology: postgresql, nodes: 2, failover: {automatic: true, time: 30s}}", "wait 30s for automatic"),
-        ("{technology: postgresql@16, nodes: 2, failover: {automatic: false}}", "find the most up-to-date standby"),
+        ("{technology: postgresql@16, nodes: 2, failover: {automatic: false}}", "stop the old primary"),
         ("{technology: dynamodb}", "the Amazon DynamoDB status page"),
     ],
 )

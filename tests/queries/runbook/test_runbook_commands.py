@@ -90,6 +90,21 @@ def test_each_command_is_one_for_a_shell_and_names_its_target(known):
         ("technology: mariadb, mode: replication, replication: semi-sync", "sync_master_enabled = ON", ""),
         ("technology: mysql@8, mode: replication", "", "version"),
         ("technology: mysql@8.4", "", "mode"),
+        ("technology: mysql@8.4, replication: async", "STOP REPLICA", ""),
+        ("technology: mysql@8.4, replication: semi-sync", "sync_source_enabled = ON", ""),
+        ("technology: mysql@8.4, replication: {lag_p99: 1s}", "STOP REPLICA", ""),
+        ("technology: mysql@8.4, replication: {factor: 2}", "STOP REPLICA", ""),
+        ("technology: mysql@8.4, replication: {members: [{mode: semi-sync}]}", "sync_source_enabled = ON", ""),
+        ("technology: mysql@8.4, settings: {rpl_semi_sync_source_enabled: 'ON'}", "sync_source_enabled = ON", ""),
+        ("technology: mysql@5.7, replication: async", "STOP SLAVE", ""),
+        ("technology: mysql, replication: async", "", "version"),
+        ("technology: mysql@8.4, replication: quorum", "", "mode"),
+        ("technology: mysql@8.4, replication: multi-leader", "", "mode"),
+        ("technology: mysql@8.4, mode: group-replication, replication: sync", "", ""),
+        ("technology: mariadb, replication: semi-sync", "sync_master_enabled = ON", ""),
+        ("technology: galera, replication: sync", "", ""),
+        ("technology: redis, replication: async", "", "mode"),
+        ("technology: elasticache, replication: async", "", "mode"),
         ("technology: mysql@8.4, mode: group-replication", "", ""),
         ("technology: galera", "", ""),
         ("technology: mariadb, mode: replication", "STOP SLAVE", ""),
@@ -128,7 +143,8 @@ def test_a_failover_fits_mode_version_and_provider(steps, store, command, needs)
 def test_a_promoted_standby_is_checked_for_the_setting_that_makes_commits_wait(steps, store, setting, automatic):
     found = steps(f"datastores: {{db: {{technology: {store}, nodes: 3, failover: {{automatic: {automatic}}}}}}}")
     named = re.findall(r"\w*sync\w*_\w+", " ".join(step["afterwards"] for step in found))
-    assert named == ([setting] if setting else [])
+    settings = {name for name in named if not name.endswith("_clients")}  # that is a status variable
+    assert settings == ({setting} if setting else set())
 
 
 @pytest.mark.tier("ci")

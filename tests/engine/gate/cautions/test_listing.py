@@ -39,6 +39,8 @@ def cautions(archlint):
     return run
 
 
+WAITING = "postgresql, nodes: 3, settings: {synchronous_standby_names: '%s'}"
+COMMITTING = "postgresql, nodes: %d, settings: {synchronous_commit: '%s'}"
 MANIFEST_EDITS = {
     "a known default": ("redis", f"redis, {AOF}", "CONFIG SET"),
     "another spelling": ("valkey, settings: {appendonly: 'no'}", "valkey, settings: {AppendOnly: true}", "CONFIG SET"),
@@ -64,6 +66,11 @@ MANIFEST_EDITS = {
         None,
     ),
     "synchronous commits": (STANDBY, STANDBY.replace("async", "semi-sync"), "ANY 1"),
+    "any standby instead of one": (STANDBY.replace("async", "sync"), STANDBY.replace("async", "semi-sync"), "ANY 1"),
+    "other standby names": (WAITING % "a", WAITING % "ANY 1 (a, b)", "pg_stat_replication"),
+    "any client may acknowledge": (WAITING % "a", WAITING % "ANY 1 (*)", "logical replication"),
+    "commits start to wait": (COMMITTING % (3, "local"), COMMITTING % (3, "on"), "sync_state"),
+    "commits on one node": (COMMITTING % (1, "off"), COMMITTING % (1, "on"), None),
     "a first standby": ("postgresql, nodes: 1", "postgresql, nodes: 3, replication: semi-sync", "ANY 1"),
     "a major version": ("postgresql@16", "postgresql@17", "pg_upgrade"),
     "a minor version": ("postgresql@16.1", "postgresql@16.4", None),
