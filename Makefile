@@ -100,7 +100,7 @@ bench: $(VENV)/.dev ## benchmark against other tools; BENCH=--check fails if a t
 	$(BIN)/python -m benchmarks.teams $(BENCH)
 	$(BIN)/python -m benchmarks.citations $(BENCH)
 
-lab: $(VENV)/.run ## compare predictions with real servers on loopback (100 minutes); LAB=04b runs one experiment
+lab: $(VENV)/.run ## compare predictions with real servers on loopback (110 minutes); LAB=04b runs one experiment
 	$(PIP) install --editable ".[lab]"
 	$(PIP) install --no-deps prometheus-pgbouncer-exporter==2.1.2  # it pins libraries of 2020
 	-npm install --silent --no-audit --no-fund --ignore-scripts --prefix build/lab --legacy-peer-deps express@5 express-prom-bundle@8 express-prometheus-middleware@1 prom-client@15 bullmq@6 ioredis@6 stripe@23

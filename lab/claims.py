@@ -21,6 +21,9 @@ from lab.verdicts import Range, Verdict, of_caution, of_figure, of_share, of_war
 
 TODAY = "2026-12-26"
 DATABASE_PATH = "datastores.db."
+THEN = " > "
+"""Separates the instructions in a value of `FixThenFailover`."""
+_FAILOVER_COMMANDS = ("compare", "promote")
 
 
 class Prediction(NamedTuple):
@@ -215,6 +218,10 @@ class RunbookStep(NamedTuple):
         raise LabError(f"the runbook of {manifest.name} has no {self.kind} command")
 
 
+def _overrides(values: Values) -> str:
+    return " ".join(f"--set {DATABASE_PATH}{field}={value}" for field, value in values.items())
+
+
 class FixThenStep(NamedTuple):
     """Identifies a fix, and a step in the runbook that archlint writes once the manifest has the fix's values."""
 
@@ -223,12 +230,39 @@ class FixThenStep(NamedTuple):
 
     def read(self, manifest: Path) -> PrintedAdvice:
         fix = self.fix.read(manifest)
-        options = " ".join(f"--set {DATABASE_PATH}{field}={value}" for field, value in fix.values.items())
-        step = self.step.read(manifest, options)
+        step = self.step.read(manifest, _overrides(fix.values))
         return PrintedAdvice(f"{fix.text} {step.text}", {**fix.values, **step.values})
 
 
-AnyAdvice = Advice | RunbookStep | FixThenStep
+class FixThenFailover(NamedTuple):
+    """Identifies a fix, and the first steps of the runbook that archlint writes once the manifest has its values.
+
+    `phrases` are the instructions that the lab can carry out. The values `fix` and `failover` list those that are
+    printed, in their printed order. `compare` and `promote` are the runbook's commands.
+    """
+
+    fix: Advice
+    phrases: tuple[str, ...]
+
+    def read(self, manifest: Path) -> PrintedAdvice:
+        fix = self.fix.read(manifest)
+        precautions = " ".join(precaution["text"] for precaution in self.fix.precautions(manifest))
+        [page] = _ask(manifest, f"runbook --of db {_overrides(fix.values)}")["pages"]
+        steps = [step for step in page["steps"] if step["is_first"]]
+        runbook = " ".join(f"{step['do']}. {step['target']}. {step['afterwards']}." for step in steps)
+        commands = [step["command"] for step in steps if step["command"]]
+        if len(commands) != len(_FAILOVER_COMMANDS):
+            raise LabError(f"the runbook of {manifest.name} lacks a command to compare or to promote the standbys")
+        instructions = {"fix": self._printed_in(precautions), "failover": self._printed_in(runbook)}
+        values = {**fix.values, **instructions, **dict(zip(_FAILOVER_COMMANDS, commands, strict=True))}
+        return PrintedAdvice(f"{fix.text} {runbook}", values)
+
+    def _printed_in(self, text: str) -> str:
+        plain = text.replace("`", "")
+        return THEN.join(sorted((phrase for phrase in self.phrases if phrase in plain), key=plain.index))
+
+
+AnyAdvice = Advice | RunbookStep | FixThenStep | FixThenFailover
 
 
 class UnsafeState(NamedTuple):

@@ -14,6 +14,7 @@ from lab.experiments import (
     balancers,
     capacity,
     dependencies,
+    drill_states,
     etcd_changes,
     memory_states,
     mongodb_states,
@@ -62,6 +63,7 @@ STATES = {
         postgres_states,
         postgres_failover_states,
         memory_states,
+        drill_states,
     )
     for state in module.STATES
 }

@@ -364,11 +364,11 @@ class Servers:
             raise LabError(f"{name} failed: {result.stderr.strip()}")
         return result
 
-    def run_on_standby(self, command: str, *address: str) -> None:
-        """Run a runbook command, with these client options in place of `-h STANDBY`."""
+    def run_on_standby(self, command: str, *address: str) -> str:
+        """Run a runbook command, with these client options in place of `-h STANDBY`. Return its output."""
         if STANDBY not in command:
             raise LabError(f"`{command}` has no `{STANDBY}`, so it might reach a server outside the lab")
-        self.run("sh", "-ec", command.replace(STANDBY, shlex.join(address)))
+        return self.run("sh", "-ec", command.replace(STANDBY, shlex.join(address))).stdout
 
     def start(
         self,

@@ -104,8 +104,13 @@ class Node:
                 cursor.execute(statement)
             return list(cursor.fetchall())
 
-    def run(self, command: str) -> None:
-        self._servers.run_on_standby(command, "--no-defaults", "-S", self.settings["socket"], "-uroot")
+    @property
+    def address(self) -> tuple[str, ...]:
+        """Return the options with which a client program connects as the administrator."""
+        return "--no-defaults", "-S", self.settings["socket"], "-uroot"
+
+    def run(self, command: str) -> str:
+        return self._servers.run_on_standby(command, *self.address)
 
     def follow(self, primary: Node, *, wait: bool = True) -> None:
         before = len(primary.standbys())

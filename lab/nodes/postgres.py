@@ -16,6 +16,7 @@ class Node:
     """A running server. Its data directory is `name`, and it only listens on a Unix socket."""
 
     launcher: tuple[str, ...] = ()
+    is_named = True
 
     def __init__(self, servers: Servers, name: str) -> None:
         self.servers = servers
@@ -26,7 +27,9 @@ class Node:
 
     def start(self, *options: str) -> None:
         command = [program("postgres"), "-D", self.name, "-h", "", "-k", str(self.servers.folder), "-p", self.port]
-        command += ["-F", "-B", "16MB", f"--cluster_name={self.name}", "--wal_retrieve_retry_interval=200ms", *options]
+        command += ["-F", "-B", "16MB", "--wal_retrieve_retry_interval=200ms", *options]
+        if self.is_named:
+            command.append(f"--cluster_name={self.name}")  # a standby's default `application_name`
         self.server = self.servers.start([*self.launcher, *command], user=self.servers.user, stop=signal.SIGINT)
         self.servers.wait(self.server, lambda: self.sql("select 1", check=False) == "1")
 
@@ -98,10 +101,16 @@ class IsolatedNode(Node):
         wait_until(self.has_exited, "the crash")
 
 
-def empty(servers: Servers, name: str) -> Node:
+class StockNode(Node):
+    """A server without a `cluster_name`. As a standby it is named `walreceiver`, like every other."""
+
+    is_named = False
+
+
+def empty(servers: Servers, name: str, kind: type[Node] = Node) -> Node:
     servers.versions.add(f"PostgreSQL {program_version('postgres', '-V')}")
     servers.run("initdb", "--no-sync", "--auth=trust", "--wal-segsize=1", "-U", "admin", name, user=servers.user)
-    return Node(servers, name)
+    return kind(servers, name)
 
 
 def seeded(servers: Servers) -> Node:

@@ -6,7 +6,9 @@ import pytest
 
 from lab import results, run
 from lab.change import CAREFUL, LITERAL
-from lab.claims import Advice, RunbookStep, UnsafeState
+from lab.claims import THEN, Advice, RunbookStep, UnsafeState
+from lab.drills.cluster import STOP
+from lab.drills.mysql import KILL
 from lab.load import Answer, Run
 from lab.servers import ROOT, BusyError, LabError, free_port, running
 from lab.state import ADVISED, UNSAFE
@@ -83,6 +85,15 @@ def test_a_record_of_other_advice_is_outdated(name, difference):
     outcome = experiment.compare(results.recorded()[name])
     assert outcome.verdict is Verdict.WRONG
     assert "record it again" in outcome.predicted
+
+
+@pytest.mark.parametrize("name", ["56", "57", "57b", "58"])
+def test_a_drill_finds_all_its_instructions_in_the_printed_text(name):
+    state = results.STATES[name]
+    values = state.advised_values()
+    followed = THEN.join((values["fix"], values["failover"])).split(THEN)
+    assert len([phrase for phrase in followed if phrase in (STOP, KILL)]) == 1
+    assert set(state.advice.phrases) - {STOP, KILL} <= set(followed)
 
 
 def test_a_runbook_step_without_a_command_is_an_error():

@@ -1,0 +1,8 @@
+archlint: 1
+system: {name: e56}
+services:
+  web: {replicas: 3, calls: [{to: db, access: write, timeout: 1s}]}
+datastores:
+  db: {technology: postgresql@15, nodes: 2, replication: async, failover: {automatic: false}, rpo: 0s}
+flows:
+  work: {entry: web, peak: 10/s, slo: 99.9%}
