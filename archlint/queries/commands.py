@@ -40,9 +40,10 @@ def _has_standby(store: Component) -> bool:
 
 def _declares_standby_replication(store: Component) -> bool:
     """Return whether the manifest declares replication, and not a kind in which nodes vote or all accept writes."""
-    if stated(store.spec, "replication.voters") or replication_mode(store) in ("quorum", "multi-leader", NONE):
+    mode = replication_mode(store)
+    if stated(store.spec, "replication.voters") or mode in ("quorum", "multi-leader", NONE):
         return False
-    return bool(replication_mode(store) or stated(store.spec, "replication") or store.replicas)
+    return bool(mode or stated(store.spec, "replication") or store.replicas)
 
 
 class Commands:

@@ -51,6 +51,10 @@ class Cluster(ABC, Generic[NodeT]):
     def add_stock_standby(self) -> None: ...
 
     @abstractmethod
+    def follow_primary(self, standby: NodeT) -> None:
+        """Make a standby replicate from the current primary, through a new link."""
+
+    @abstractmethod
     def connector(self) -> Callable[[], Any]:
         """Return how the application connects to the current primary."""
 
@@ -90,6 +94,10 @@ class Cluster(ABC, Generic[NodeT]):
         self.run_promotion()
         self.unlink(self.successor)
         self.primary = self.successor
+
+    def repoint_standbys(self) -> None:
+        for standby in self.standbys:
+            self.follow_primary(standby)
 
     def repoint_clients(self) -> None:
         self.writers.repoint(self.connector())

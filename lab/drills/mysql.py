@@ -42,7 +42,7 @@ class SemiSyncCluster(Cluster[Node]):
         return Node(self.servers, self.FLAVOUR, {"read_only": "ON"})
 
     def add_stock_standby(self) -> None:
-        self._follow_primary(self.new_node())
+        self.follow_primary(self.new_node())
 
     def connector(self) -> Callable[[], Any]:
         return partial(self.primary.connect, "shop")
@@ -81,7 +81,7 @@ class SemiSyncCluster(Cluster[Node]):
     def _point_at_primary(self, standby: Node) -> None:
         standby.sql("STOP REPLICA", self.FLAVOUR.follow.format(host=HOST, port=self.link(standby)))
 
-    def _follow_primary(self, standby: Node) -> None:
+    def follow_primary(self, standby: Node) -> None:
         self._point_at_primary(standby)
         standby.sql("START REPLICA")
 
@@ -126,10 +126,6 @@ class SemiSyncCluster(Cluster[Node]):
     def kill_old_primary(self) -> None:
         self.old_primary.server.crash()
 
-    def repoint_standbys(self) -> None:
-        for standby in self.standbys:
-            self._follow_primary(standby)
-
     def rebuild_old_primary(self) -> None:
         self.rebuild(self.old_primary)
 
@@ -140,7 +136,7 @@ class SemiSyncCluster(Cluster[Node]):
         KILL: kill_old_primary,
         COMPARE: Cluster.compare,
         PROMOTE: Cluster.promote,
-        "Repoint the other standbys": repoint_standbys,
+        "Repoint the other standbys": Cluster.repoint_standbys,
         "Only repoint clients once": repoint_clients_once_a_replica_counts,
         "rebuilt as a read-only standby": rebuild_old_primary,
     }

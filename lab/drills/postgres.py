@@ -10,7 +10,7 @@ from typing import Any, ClassVar
 from lab.claims import Values
 from lab.drills.cluster import COMPARE, PROMOTE, STOP, Cluster
 from lab.drills.writers import Writers
-from lab.nodes.postgres import Node, StockNode, empty
+from lab.nodes.postgres import Node, StockNode, any_of, empty
 from lab.servers import HOST, Servers, wait_until
 
 NAME_STANDBYS = "unique application_name"
@@ -47,17 +47,13 @@ class PostgresCluster(Cluster[Node]):
         options = ("-D", name, "-c", "fast", "--no-sync")
         self.servers.run("pg_basebackup", *self.primary.address, *options, user=self.servers.user)
         self.servers.run("touch", f"{name}/standby.signal", user=self.servers.user)
-        self._follow_primary(StockNode(self.servers, name))
+        self.follow_primary(StockNode(self.servers, name))
         streaming = "select count(*) from pg_stat_replication where state = 'streaming'"
         wait_until(lambda: int(self.primary.sql(streaming)) >= len(self.standbys), "the standbys to attach")
 
-    def _follow_primary(self, standby: Node) -> None:
+    def follow_primary(self, standby: Node) -> None:
         name = f" application_name={standby.name}" if self._has_names else ""
-        _configure([standby], "primary_conninfo", f"host={HOST} port={self.link(standby)} user=admin{name}")
-
-    def repoint_standbys(self) -> None:
-        for standby in self.standbys:
-            self._follow_primary(standby)
+        standby.configure("primary_conninfo", f"host={HOST} port={self.link(standby)} user=admin{name}")
 
     def name_standbys(self) -> None:
         self._has_names = True
@@ -69,11 +65,12 @@ class PostgresCluster(Cluster[Node]):
         wait_until(lambda: names <= set(self.primary.sql(streaming).split()), "both names")
 
     def require_any_standby(self) -> None:
-        names = ", ".join(node.name for node in self.nodes)
-        _configure(self.nodes, "synchronous_standby_names", f"ANY 1 ({names})")
+        for node in self.nodes:
+            node.configure("synchronous_standby_names", any_of(self.nodes))
 
     def keep_wal(self) -> None:
-        _configure(self.nodes, "wal_keep_size", "1GB")
+        for node in self.nodes:
+            node.configure("wal_keep_size", "1GB")
 
     def stop_old_primary(self) -> None:
         self.old_primary.stop()
@@ -90,12 +87,7 @@ class PostgresCluster(Cluster[Node]):
         STOP: stop_old_primary,
         COMPARE: Cluster.compare,
         PROMOTE: Cluster.promote,
-        "Repoint primary_conninfo": repoint_standbys,
+        "Repoint primary_conninfo": Cluster.repoint_standbys,
         "then clients": Cluster.repoint_clients,
         "rebuilt as a standby, under its own name": rebuild_old_primary,
     }
-
-
-def _configure(nodes: list[Node], key: str, value: str) -> None:
-    for node in nodes:
-        node.sql(f"alter system set {key} = '{value}'; select pg_reload_conf()")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 
 from lab.claims import Advice, FixThenStep, RunbookStep, UnsafeState, Values
-from lab.nodes.postgres import Node, empty, require_standbys
+from lab.nodes.postgres import Node, any_of, empty, require_standbys
 from lab.servers import Servers
 from lab.state import EndState
 
@@ -20,19 +20,15 @@ def _replicated(
 ) -> list[Node]:
     """Return a primary and its standbys. The standbys are attached before any node waits for another."""
     primary = empty(servers, "node0")
-    primary.sql(f"alter system set wal_keep_size = '{wal_keep_size}'; select pg_reload_conf()")  # standbys copy it
+    primary.configure("wal_keep_size", wal_keep_size)  # standbys copy it
     primary.sql("create table orders (id int primary key)")
     standbys = [primary.add_standby(f"node{number}") for number in range(1, nodes)]
-    setting = _any_of([primary, *standbys])
+    setting = any_of([primary, *standbys])
     require_standbys(primary, setting, len(standbys))
     if on_every_node:
         for standby in standbys:
             require_standbys(standby, setting, 0)
     return [primary, *standbys]
-
-
-def _any_of(nodes: list[Node]) -> str:
-    return f"ANY 1 ({', '.join(node.name for node in nodes)})"
 
 
 def _fail_over(primary: Node, standbys: list[Node], command: str) -> list[Node]:

@@ -47,8 +47,7 @@ def promote_then_restart(servers: Servers, command: str, *, repoint: bool) -> in
     old.crash()
     servers.run_on_standby(command, *new.address)
     if repoint:
-        other.sql(f"alter system set primary_conninfo = 'host={servers.folder} port={new.port} user=admin'")
-        other.sql("select pg_reload_conf()")
+        other.follow(new)
     new.restart()
     return hung_commits(new) + new.missing_rows()
 

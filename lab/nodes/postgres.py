@@ -57,15 +57,15 @@ class Node:
         wait_until(lambda: self.sql(state) == "streaming", "the standby to attach")
         return standby
 
+    def configure(self, key: str, value: str) -> None:
+        self.sql(f"alter system set {key} = '{value}'; select pg_reload_conf()")
+
     def follow(self, primary: Node) -> None:
-        self._set_primary(f"host={self.servers.folder} port={primary.port} user=admin")
+        self.configure("primary_conninfo", f"host={self.servers.folder} port={primary.port} user=admin")
 
     def disconnect(self) -> None:
-        self._set_primary("")
+        self.configure("primary_conninfo", "")
         wait_until(lambda: self.sql("select count(*) from pg_stat_wal_receiver") == "0", "the standby to disconnect")
-
-    def _set_primary(self, address: str) -> None:
-        self.sql(f"alter system set primary_conninfo = '{address}'; select pg_reload_conf()")
 
     def position(self) -> int:
         """Return how many bytes of WAL this standby has."""
@@ -130,8 +130,13 @@ def hung_commits(primary: Node) -> int:
     return unconfirmed()
 
 
+def any_of(nodes: list[Node]) -> str:
+    """Return the `synchronous_standby_names` with which commits wait for any one of these nodes."""
+    return f"ANY 1 ({', '.join(node.name for node in nodes)})"
+
+
 def require_standbys(primary: Node, setting: str, attached: int) -> None:
-    primary.sql(f"alter system set synchronous_standby_names = '{setting}'; select pg_reload_conf()")
+    primary.configure("synchronous_standby_names", setting)
     synchronous = "select count(*) from pg_stat_replication where sync_state in ('sync', 'quorum')"
     wait_until(lambda: int(primary.sql(synchronous)) == attached, "synchronous replication")
     primary.sql("checkpoint")  # commits only wait once the checkpointer has read the setting

@@ -134,10 +134,14 @@ def manual_failover_steps(
 
 def _steps_with_commands(component: Component, commands: Commands, takeover: RecoveryStep) -> Iterator[RecoveryStep]:
     """Yield the takeover with its command. If a command compares the standbys, each part is a step of its own."""
-    if commands.fitting("position") is None:
+    has_shell = offers(component, "shell")
+    once_stopped = f"if you were able to stop {'the old primary' if has_shell else 'all writers'}"
+    do = f"{once_stopped}, find {_NEWEST_STANDBY}"
+    compare = RecoveryStep(do, command="", cost=NO_COST, undo=NOT_NEEDED, by=ON_CALL, _prepares_failover=True)
+    compare = with_command(commands, compare, "position")
+    if not compare.command:
         yield with_command(commands, takeover, "failover")
         return
-    has_shell = offers(component, "shell")
     # The order matters: while the old primary runs, another standby can overtake the one that was ahead.
     yield RecoveryStep(
         _fence(component),
@@ -148,10 +152,7 @@ def _steps_with_commands(component: Component, commands: Commands, takeover: Rec
         target=_KEEP_STOPPED if has_shell else "",
         _prepares_failover=True,
     )
-    once_stopped = f"if you were able to stop {'the old primary' if has_shell else 'all writers'}"
-    do = f"{once_stopped}, find {_NEWEST_STANDBY}"
-    compare = RecoveryStep(do, command="", cost=NO_COST, undo=NOT_NEEDED, by=ON_CALL, _prepares_failover=True)
-    yield with_command(commands, compare, "position")
+    yield compare
     do = f"{once_stopped}, promote {_standby_name(component, _NEWEST_STANDBY)}"
     yield with_command(commands, replace(takeover, do=do), "failover")
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.local_acknowledgements import local_acknowledgements
-from archlint.analysis.availability.lost_writes import seconds_lost_in_failover
+from archlint.analysis.availability.lost_writes import Store, seconds_lost_in_failover, standby_of
 from archlint.analysis.capabilities.unreplicated_commits import gap_in_synchronous_replication
 from archlint.analysis.machines import is_managed
 from archlint.analysis.replication.awaited_copies import acknowledgements_in_settings
@@ -63,7 +63,8 @@ def _cost_with_synchronous_standbys(store: Component) -> str:
         return _NO_LOSS
     if behaves(store, "replicates-asynchronously"):
         return _SOME_LOSS
-    if any(replication_mode(target) == "sync" for target in failover_targets(store) if target in store.replicas):
+    standby = standby_of(store) if isinstance(store, Store) else None
+    if standby is not None and replication_mode(standby) == "sync":
         return _NO_LOSS
     # A provider keeps its synchronous standby to itself, so the team usually promotes a read replica.
     # Without a single primary, each node may be ahead for different records.
