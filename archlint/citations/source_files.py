@@ -134,7 +134,7 @@ class CodeFile:
 
     def find(self, signature: str) -> Iterator[range]:
         """Yield the lines of each statement or argument with this signature, however it is wrapped."""
-        start = self._joined_signatures.find(signature)
+        start = self._joined_signatures.find(signature) if signature else -1
         while start >= 0:
             end = start + len(signature)
             first = bisect_right(self._line_starts, start) - 1

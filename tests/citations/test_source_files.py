@@ -24,3 +24,7 @@ from archlint.citations.source_files import CodeFile
 def test_appended_text_is_a_change(cited, edited, is_found):
     (signature,) = CodeFile("a.py", cited.encode()).signatures
     assert any(CodeFile("a.py", edited.encode()).find(signature)) is is_found
+
+
+def test_an_empty_signature_matches_nothing():
+    assert list(CodeFile("a.py", b"pay(order)\n").find("")) == []
