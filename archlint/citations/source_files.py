@@ -10,6 +10,7 @@ from enum import StrEnum
 from functools import cache, cached_property
 from itertools import accumulate
 
+from archlint.knowledge.grammars import grammar_of
 from archlint.knowledge.languages import Language, language_of
 from archlint.knowledge.words import word_list
 from archlint.manifest.text.decoding import decode_text
@@ -69,7 +70,7 @@ class CodeFile:
     @cached_property
     def lines(self) -> list[str]:
         """Return the lines without comments and logging statements."""
-        code = _without_comments(self.text, self.language)
+        code = _without_comments(self)
         lines = (_without_logging(code) if self.language.is_source else code).split("\n")
         return lines if max(map(len, lines)) <= _MAX_LINE_LENGTH else list(map(_shortened, lines))
 
@@ -226,17 +227,36 @@ def comment_starts(text: str, language: Language) -> set[int]:
     return {match.start(2) for match in _code_until_comment(language).finditer(text) if match[2]}
 
 
-def _without_comments(text: str, language: Language) -> str:
+def _without_comments(file: CodeFile) -> str:
     """Remove comments and docstrings, keeping their line breaks so that line numbers don't change."""
-
-    def replacement(match: re.Match[str]) -> str:
+    pattern = _code_until_comment(file.language)
+    has_docstrings = _DOCSTRING in file.language.comment_marks
+    parts = []
+    position = 0
+    while position < len(file.text):
+        match = pattern.match(file.text, position)
+        assert match is not None
         code, comment_or_string = match.groups("")
-        is_string_value = comment_or_string[:1] in ("'", '"') and not (
-            _DOCSTRING in language.comment_marks and _starts_statement(match)
-        )
-        return match[0] if is_string_value else code + "\n" * comment_or_string.count("\n")
+        position = match.end()
+        if comment_or_string.startswith("/*") and _is_in_literal(match, file):
+            position = match.start(2) + len("/*")
+            parts.append(f"{code}/*")
+        elif comment_or_string[:1] in ("'", '"') and not (has_docstrings and _starts_statement(match)):
+            parts.append(match[0])
+        else:
+            parts.append(code + "\n" * comment_or_string.count("\n"))
+    return "".join(parts)
 
-    return _code_until_comment(language).sub(replacement, text)
+
+def _is_in_literal(match: re.Match[str], file: CodeFile) -> bool:
+    r"""Return whether a `/*` only seems to start a comment, as in `/\/*$/`. Only a parser knows that."""
+    follows_code = bool(match[1].rpartition("\n")[2].strip())
+    grammar = grammar_of(file.path) if follows_code and "\n" in match[2] else None
+    if grammar is None:
+        return False
+    from archlint.source_code.syntax.modules import parsed_module
+
+    return not parsed_module(file.path, file.text, grammar).has_comment_at(match.start(2))
 
 
 @cache

@@ -28,3 +28,17 @@ def test_appended_text_is_a_change(cited, edited, is_found):
 
 def test_an_empty_signature_matches_nothing():
     assert list(CodeFile("a.py", b"pay(order)\n").find("")) == []
+
+
+@pytest.mark.parametrize(
+    ("line", "is_code"),
+    [
+        ("const base = url.replace(/\\/*$/, '');", True),
+        ("const glob = `${'é'}\n  a /* b`;", True),
+        ("const base = url; /* until the next release:", False),
+        ("/* until the next release:", False),
+    ],
+)
+def test_only_a_real_comment_hides_the_lines_below_it(line, is_code):
+    file = CodeFile("a.js", f"{line}\npay(key);\n/* */\n".encode())
+    assert any(file.find("pay(key)")) is is_code

@@ -23,6 +23,8 @@ _MIXIN = re.compile(r"(?:include|extend|prepend|use)\s+([A-Z].*)")
 _HERITAGE = re.compile("super|base|heritage|interface_clause|^argument")
 _CLASS_NAME = re.compile(r"(?:::)?\b[A-Z](?:\w|::|\\)*")
 _REMEMBERED_FILES = 64
+_MAX_DEPTH = 50
+"""A block or class that is nested deeper counts as one statement."""
 
 
 class ImportedName(NamedTuple):
@@ -124,9 +126,9 @@ class ParsedModule:
         self.imports: dict[str, ImportedName] = {}
         self.classes: dict[str, DeclaredClass] = {}
         self._roles = roles_of(grammar)
-        root = parse(path, f"{text}\n".encode(errors="replace"), grammar)
-        self.has_error = root.has_error
-        self.definitions = list(self._definitions_in(root, ""))
+        self.root = parse(path, f"{text}\n".encode(errors="replace"), grammar)
+        self.has_error = self.root.has_error
+        self.definitions = list(self._definitions_in(self.root, ""))
         self.mentioning = cache(self._find_mentions)
         self.by_name: dict[str, list[CodeDefinition]] = {}
         for definition in self.definitions:
@@ -136,6 +138,11 @@ class ParsedModule:
     def bases(self) -> dict[str, list[str]]:
         """Return the names of the classes that each class extends or includes, and of their namespaces."""
         return {name: re.findall(r"\w+", " ".join(declared.parents)) for name, declared in self.classes.items()}
+
+    def has_comment_at(self, index: int) -> bool:
+        start = len(self.text[:index].encode(errors="replace"))
+        raw = self.root.descendant_for_byte_range(start, start + 1)
+        return raw is not None and "comment" in raw.type
 
     def _find_mentions(self, name: str) -> list[CodeDefinition]:
         return [definition for definition in self.definitions if definition.mentions(name)]
@@ -154,15 +161,15 @@ class ParsedModule:
             if (is_factory and not definition.owner) or (definition.owner == owner and definition.is_constructor):
                 yield definition
 
-    def _definitions_in(self, parent: Node | None, owner: str) -> Iterator[CodeDefinition]:
+    def _definitions_in(self, parent: Node | None, owner: str, depth: int = 0) -> Iterator[CodeDefinition]:
         for raw in self.lowering.parts(parent):
             role = self._roles.get(raw.type)
             if role == "import":
                 self._add_import(raw)
-            elif role in ("group", "block"):
-                yield from self._definitions_in(raw, owner)
-            elif role == "class":
-                yield from self._members_of(raw, owner)
+            elif role in ("group", "block") and depth < _MAX_DEPTH:
+                yield from self._definitions_in(raw, owner, depth + 1)
+            elif role == "class" and depth < _MAX_DEPTH:
+                yield from self._members_of(raw, owner, depth + 1)
             elif role == "function":
                 if field_of(raw, "body"):
                     receiver_type = last_name(field_of(raw, "receiver"))
@@ -178,7 +185,7 @@ class ParsedModule:
                 constant = _DEFINE.match(text_of(raw))
                 yield CodeDefinition(self, raw, owner, constant[1] if constant else "")
 
-    def _members_of(self, raw: Node, outer: str) -> Iterator[CodeDefinition]:
+    def _members_of(self, raw: Node, outer: str, depth: int) -> Iterator[CodeDefinition]:
         name = last_name(field_of(raw, "name")) or outer
         written = field_of(raw, "name") or raw
         if name not in self.classes:
@@ -186,7 +193,7 @@ class ParsedModule:
             self.classes[name] = DeclaredClass(full_name, written.start_point[0], [])
         heritage = (part for part in raw.named_children if _HERITAGE.search(part.type))
         self.classes[name].parents.extend(_CLASS_NAME.findall(" ".join(map(text_of, heritage))))
-        return self._definitions_in(field_of(raw, "body"), name)
+        return self._definitions_in(field_of(raw, "body"), name, depth)
 
     def _variable(self, raw: Node, owner: str) -> Iterator[CodeDefinition]:
         text = text_of(raw)
