@@ -8,11 +8,13 @@ from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from archlint.citations.claims import why_without_claims
 from archlint.citations.following import FollowedSpan
 from archlint.citations.history import Commits, ManifestVersion
 from archlint.citations.locating import Locator, LostReason, OriginalCode, Timeline
 from archlint.citations.missing import verification_of
 from archlint.citations.snapshots import folders_of, path_from_root, snapshot_of
+from archlint.citations.watched_edits import is_harmless
 from archlint.files.boundary import GIT, root_of
 from archlint.files.checkout import Checkout
 from archlint.files.errors import UsageError
@@ -26,6 +28,7 @@ from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import value_at
 from archlint.production.cited_code import Protection
 from archlint.records import dataclass, replace
+from archlint.source_code.budget import RunBudget
 
 if TYPE_CHECKING:
     from archlint.citations.verification import Verification
@@ -39,6 +42,7 @@ class AuditedCitation:
     result: FollowedSpan | LostReason
     is_updated: bool = False
     verification: Verification | None = None
+    why_watched: str = ""
 
     @property
     def protection(self) -> Protection:
@@ -66,6 +70,7 @@ class Audit:
 
     def __init__(self, tree: Tree) -> None:
         self._tree = tree
+        self._budget = RunBudget()
         self._timeline = cache(self._timeline_in)
 
     def root_of(self, manifest: Document) -> str:
@@ -80,33 +85,42 @@ class Audit:
         files = snapshot_of(self._tree, root)
         folders = folders_of(self._tree, root)
         if not os.path.exists(os.path.join(root, GIT)):
-            return Timeline(files, folders, commits=None, tips=(), changed_since=lambda _: ())
+            return Timeline(files, folders, commits=None, tips=(), changed_since=lambda _: (), budget=self._budget)
         try:
             checkout = Checkout(repository_around(Path(root)))
             tips = [checkout.head, *checkout.merge_heads] if checkout.head else []
         except UsageError as error:  # git is missing, or doesn't trust the folder. The citations are reported so.
             debug("the history of %s can't be read: %s", root, error)
-            return Timeline(files, folders, commits=None, tips=(), changed_since=lambda _: (), is_committed=True)
+            return Timeline(
+                files, folders, None, (), changed_since=lambda _: (), budget=self._budget, is_committed=True
+            )
 
         def changed_since(commit: str) -> list[str]:
             return checkout.changed_since(commit) if commit else sorted(checkout.status)
 
-        return Timeline(files, folders, Commits(checkout.repository), tips, changed_since)
+        return Timeline(files, folders, Commits(checkout.repository), tips, changed_since, self._budget)
 
 
 def audited_citations(locator: Locator) -> Iterator[AuditedCitation]:
-    """Yield where each citation's code is now, and whether its manifest value was updated along with it."""
-    for value in locator.values:
-        result = locator.locate(value)
-        written = locator.written(value)
-        if isinstance(written, OriginalCode) and written.is_outdated and isinstance(result, FollowedSpan):
+    return (audited_citation(value, locator) for value in locator.values)
+
+
+def audited_citation(value: CitedValue, locator: Locator) -> AuditedCitation:
+    """Return where a citation's code is now, and whether its manifest value was updated along with it."""
+    result = locator.locate(value)
+    written = locator.written(value)
+    if isinstance(result, FollowedSpan):
+        if isinstance(written, OriginalCode) and written.is_outdated:
             result = replace(result, is_same=False)
-        has_changed = isinstance(result, FollowedSpan) and not result.is_same and result.new is not None
-        is_updated = has_changed and _changed_with_value(locator, value)
-        verification = verification_of(value, locator)
-        if verification and verification.is_lost:  # whatever code is on its line now
-            result = LostReason.NO_MATCH
-        yield AuditedCitation(value, result, is_updated, verification)
+        elif result.new and not result.is_same and is_harmless(result, value, locator.data):
+            result = replace(result, is_same=True)  # the gate didn't ask about that edit either
+    has_changed = isinstance(result, FollowedSpan) and not result.is_same and result.new is not None
+    is_updated = has_changed and _changed_with_value(locator, value)
+    verification = verification_of(value, locator)
+    if verification and verification.is_lost:  # whatever code is on its line now
+        result = LostReason.NO_MATCH
+    why = verification.why_watched if verification else why_without_claims(value, locator.data)
+    return AuditedCitation(value, result, is_updated, verification, why)
 
 
 def _changed_with_value(locator: Locator, value: CitedValue) -> bool:

@@ -4,19 +4,20 @@ from __future__ import annotations
 
 import os
 import posixpath
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from functools import cache, cached_property, lru_cache
 from itertools import product
 from typing import TYPE_CHECKING
 
 from archlint.citations.claims import claims_of
 from archlint.citations.described import DescribedCode
-from archlint.citations.following import Follower
+from archlint.citations.following import FollowedSpan, Follower
 from archlint.citations.history import Commits
 from archlint.citations.locating import Locator, LostReason, Timeline
 from archlint.citations.migrations import added_drops, dropped_constraints
 from archlint.citations.missing import is_missing
 from archlint.citations.new_work import WorkInCode, added_work
+from archlint.citations.references import References
 from archlint.citations.related import (
     definitions_of,
     inputs_of,
@@ -27,9 +28,10 @@ from archlint.citations.related import (
 )
 from archlint.citations.signs import signs_of
 from archlint.citations.snapshots import folders_of, path_from_root, snapshot_of
-from archlint.citations.source_files import CodeFile, Unreadable
+from archlint.citations.source_files import CodeFile, Unreadable, lines_only_in
 from archlint.citations.spans import CodeSpan
-from archlint.citations.touched import EditedCitation, Touched, UnlocatedCitation
+from archlint.citations.touched import EditedCitation, Touched, UnlocatedCitation, without_repeats
+from archlint.citations.watched_edits import drops_key, is_harmless
 from archlint.files.boundary import root_of
 from archlint.files.discovery import Source, may_cite_code
 from archlint.files.gitignore import Rules
@@ -38,9 +40,12 @@ from archlint.knowledge.languages import is_source_code, language_of
 from archlint.manifest.citations import CitedValue
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import value_at
+from archlint.records import replace
+from archlint.source_code.budget import RunBudget
 
 if TYPE_CHECKING:
     from archlint.citations.new_retries import LocatedWrite
+    from archlint.citations.verified_edits import TextEdits
 
 _FEW_FILES = 20
 """In a larger change, a file is only parsed if it is linked to cited code, or gains one of its lines."""
@@ -59,6 +64,10 @@ class CodeChange:
         self._folders_after = folders_of(difference.now, self.root)
         self._revision = revision
         self._commits = Commits(revision.repository) if revision else None
+        self._budget = RunBudget()
+        self._base_locators: dict[tuple[str, str], Locator] = {}
+        self._touched = cache(self._find_touched)
+        self._follower = cache(self._follower_for)
         self._retried_writes_in = cache(self._find_retried_writes)
 
     @cached_property
@@ -69,9 +78,11 @@ class CodeChange:
         """Return the citations in a manifest of the base revision."""
         tips = [self._revision.commit] if self._revision else []
         timeline = Timeline(
-            self.before, self._folders_before, self._commits, tips, lambda _: self.changed, is_committed=bool(tips)
+            self.before, self._folders_before, self._commits, tips, lambda _: self.changed, self._budget, bool(tips)
         )
-        return Locator(manifest, self.path_of(manifest.name), timeline)
+        # The hook's shortcut and the comparison read the manifest separately, but must not both pay for its citations.
+        locator = Locator(manifest, self.path_of(manifest.name), timeline)
+        return self._base_locators.setdefault((manifest.name, manifest.text), locator)
 
     def head_citations(self, manifest: Document) -> Locator:
         """Return the citations in a manifest of the head revision."""
@@ -80,43 +91,53 @@ class CodeChange:
             head = self._revision.head
             # Uncommitted files descend from HEAD, and from the other parents of a merge in progress.
             tips = [head.commit] if head.commit else [head.checkout.head, *head.checkout.merge_heads]
-        timeline = Timeline(self.after, self._folders_after, self._commits, tips, lambda _: self.changed)
+        timeline = Timeline(self.after, self._folders_after, self._commits, tips, lambda _: self.changed, self._budget)
         return Locator(manifest, self.path_of(manifest.name), timeline)
 
     def path_of(self, name: str) -> str:
         return path_from_root(os.path.realpath(name), self.root)
 
-    def touched(self, base: Locator) -> Iterator[Touched]:
-        """Yield each citation whose code the change edits or removes, including verified ones that still hold.
+    def touched(self, base: Locator) -> list[Touched]:
+        """Return each citation whose code the change edits or removes, including verified ones that still hold.
 
-        If it is unknown which lines a citation means, any change to its file's code yields an `UnlocatedCitation`.
+        If it is unknown which lines a citation means, any change to its file's code gives an `UnlocatedCitation`.
         """
-        follower = Follower(self.before, self.after, lambda: (path for path in self.changed if path in base.served))
-        for value in base.values:
-            yield from dropped_constraints(value, base, self._drops)
-            text_edits = self._text_edits(value, base, follower)
-            if related := self._related_sources(value, base):
-                yield from self._verified_edits(value, base, related, follower, text_edits)
-            else:
-                yield from text_edits
+        return without_repeats([edit for value in base.values for edit in self._touched(value, base)])
+
+    def _follower_for(self, base: Locator) -> Follower:
+        return Follower(self.before, self.after, lambda: (path for path in self.changed if path in base.served))
+
+    def _find_touched(self, value: CitedValue, base: Locator) -> list[Touched]:
+        follower = self._follower(base)
+        by_text = cache(lambda: list(self._text_edits(value, base, follower)))
+        language = base.file_of(value).language
+        edited = [self.before(path) for path in self.changed if language_of(path) == language and path in base.served]
+        references = References(value, base, edited, (self.after, self._folders_after), follower)
+        if related := self._related_sources(value, base):
+            edits = self._verified_edits(value, base, related, by_text, references)
+        else:
+            edits = by_text() or references.doubts()
+        return [*dropped_constraints(value, base, self._drops), *edits]
 
     @cached_property
     def _drops(self) -> list[CodeSpan]:
         return [span for path in self.changed for span in added_drops(path, self.before, self.after)]
 
     def _verified_edits(
-        self, value: CitedValue, base: Locator, paths: frozenset[str], follower: Follower, by_text: Iterable[Touched]
-    ) -> Iterable[Touched]:
+        self, value: CitedValue, base: Locator, paths: frozenset[str], by_text: TextEdits, references: References
+    ) -> Sequence[Touched]:
         from archlint.citations.homes import codebase_of, difference_of, plain_home
 
         before = codebase_of(self.before, self._folders_before)
         difference = difference_of(before, codebase_of(self.after, self._folders_after), paths)
         home = plain_home(value, base, before)
         if home and difference.spares(home.definition):
-            return ()
+            return references.doubts()
         from archlint.citations.verified_edits import CitationChange
 
-        return CitationChange(value, base, self.after, difference, follower).edits(home, by_text)
+        return CitationChange(value, base, self.after, difference, self._follower(base)).edits(
+            home, by_text, references
+        )
 
     def _related_sources(self, value: CitedValue, base: Locator) -> frozenset[str]:
         """Return the changed files that a verifiable value may depend on. Without any, nothing needs to be parsed."""
@@ -198,11 +219,17 @@ class CodeChange:
         self, base: Locator, value: CitedValue, cited: CodeSpan, span: CodeSpan, follower: Follower
     ) -> Iterator[EditedCitation]:
         """Yield the edit of the cited code, or if there is none, edits of code that shares a constant with it."""
-        followed = follower.follow(span)
+
+        def follow(code: CodeSpan) -> FollowedSpan:
+            result = follower.follow(code)
+            return replace(result, is_same=result.is_same or is_harmless(result, value, base.data))
+
+        followed = follow(span)
         if not followed.is_same:
-            yield EditedCitation(value, cited, followed)
+            is_dropped = drops_key(followed, value, base.data, self._added_lines(base))
+            yield EditedCitation(value, cited, followed, drops_key=is_dropped)
             return
-        results = [follower.follow(other) for other in _related_spans(span, value, base, self._edited)]
+        results = [follow(other) for other in _related_spans(span, value, base, self._edited)]
         still_using = {result.old.file for result in results if result.is_same}
         for result in results:
             if not result.is_same:
@@ -210,9 +237,14 @@ class CodeChange:
                 yield EditedCitation(value, result.old, result, is_related=True, is_indirect=is_one_of_several)
         if span.file in self._edited and any(value_at(base.data, path) != "none" for path in value.paths):
             signs = [sign for path in value.paths for sign in signs_of(path)]
-            for result in map(follower.follow, inputs_of(span, signs)):
+            for result in map(follow, inputs_of(span, signs)):
                 if not result.is_same:
                     yield EditedCitation(value, result.old, result, is_related=True, is_indirect=True)
+
+    def _added_lines(self, base: Locator) -> Iterator[str]:
+        for path in (path for path in self.changed if path in base.served and language_of(path).suffixes):
+            file = self.after(path)
+            yield from (file.lines[line] for line in lines_only_in(file, self.before(path)))
 
     def _may_touch(self, file: CodeFile, value: CitedValue, base: Locator) -> bool:
         """Return whether the change may edit the code of a citation, whose file is now `file`.

@@ -15,7 +15,7 @@ from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import leaves, value_at
 from archlint.records import dataclass
 
-_SAFEGUARDS = ("idempotency", "dedupe", "guard")
+SAFEGUARDS = ("idempotency", "dedupe", "guard")
 _NAMING_FIELDS = ("key", "by")
 
 
@@ -33,13 +33,37 @@ def claims_of(value: CitedValue, data: dict[str, object]) -> list[CodeClaim]:
     if not value.is_read or len(value.paths) > 1 or grammar_of(value.citation.file) is None:
         return []
     (path,) = value.paths
-    if path[-1] in _NAMING_FIELDS and path[-2] in _SAFEGUARDS:
+    if path[-1] in _NAMING_FIELDS and path[-2] in SAFEGUARDS:
         return list(_claims_at(path[:-1], value_at(data, path[:-1]), is_main=True))[:1]
     return list(_claims_at(path, value_at(data, path), is_main=True))
 
 
+def why_without_claims(value: CitedValue, data: dict[str, object]) -> str:
+    """Return a clause that says why no reader looks for a value."""
+    if grammar_of(value.citation.file) is None:
+        return "archlint doesn't parse this type of file"
+    if not value.is_read:
+        return "its origin doesn't say that it was read there"
+    if len(value.paths) > 1:
+        return "its origin covers several values"
+    if value_at(data, value.paths[0]) in ("none", False):
+        return "code can't show that something is absent"
+    return "it isn't a key, a duplicate check, a count or a duration"
+
+
+def declared_key(value: CitedValue, data: dict[str, object]) -> str | None:
+    """Return the name of a cited safeguard's key, "" if it has none, or None if the value is no safeguard."""
+    for path in value.paths if value.is_read else ():
+        safeguard = path[:-1] if path[-1] in _NAMING_FIELDS else path
+        declared = value_at(data, safeguard)
+        if safeguard[-1] in SAFEGUARDS and declared not in ("none", False):
+            names = map(declared.get, _NAMING_FIELDS) if isinstance(declared, dict) else ()
+            return str(next(filter(None, names), ""))
+    return None
+
+
 def _claims_at(path: Path, declared: object, *, is_main: bool) -> Iterator[CodeClaim]:
-    if path[-1] in _SAFEGUARDS and declared not in ("none", False):
+    if path[-1] in SAFEGUARDS and declared not in ("none", False):
         is_key = path[-1] == "idempotency" and isinstance(declared, dict)
         yield CodeClaim("key" if is_key else "guard", path, is_main)
     if isinstance(declared, dict):

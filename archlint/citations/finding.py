@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from functools import cached_property, lru_cache
+from functools import cached_property
 from math import inf
 
 from archlint.citations.claims import CodeClaim
@@ -15,8 +15,10 @@ from archlint.citations.signs import has_sign, signs_of
 from archlint.citations.spans import CodeSpan
 from archlint.manifest.citations import CitedValue
 from archlint.manifest.grammar import DURATIONS
-from archlint.records import dataclass
-from archlint.source_code.readers.outcomes import EditOutcome, Reader, Standing
+from archlint.records import dataclass, replace
+from archlint.source_code.budget import trace_cache
+from archlint.source_code.readers.outcomes import EditOutcome, Happening, Reader, Standing
+from archlint.source_code.self_test import tested
 from archlint.source_code.syntax.differences import CodeDifference
 from archlint.source_code.syntax.modules import CodeDefinition
 from archlint.source_code.verifier import CodeQuery, Verifier
@@ -38,9 +40,9 @@ class FoundClaim:
     rivals: Sequence[CodeQuery] = ()
 
 
-@lru_cache(maxsize=8)  # the citations of a file share their traces
-def verifier_of(difference: CodeDifference) -> Verifier:
-    return Verifier(difference)
+@trace_cache(8)  # the citations of a file share their traces
+def verifier_of(difference: CodeDifference, followed: frozenset[str] | None = None) -> Verifier:
+    return Verifier(difference, followed)
 
 
 def readers_for(claim: CodeClaim, value: CitedValue) -> tuple[Reader, ...]:
@@ -77,6 +79,22 @@ class ClaimFinder:
 
     @cached_property
     def found(self) -> FoundClaim:
+        """Return where the value is. A key or check is only a guess unless its reader notices a cut of its lines."""
+        found = self._match
+        if len(found.queries) != 1 or found.is_guess:
+            return found
+        query = self._tested(found.queries[0], self.verifier)
+        return replace(found, queries=[query]) if query else replace(found, is_guess=True)
+
+    @property
+    def fails_self_test(self) -> bool:
+        return self.found.is_guess and not self._match.is_guess
+
+    def _tested(self, query: CodeQuery, verifier: Verifier) -> CodeQuery | None:
+        return query if self.claim.number else tested(query, verifier)  # a number is read from the cited lines only
+
+    @cached_property
+    def _match(self) -> FoundClaim:
         """Return the first match: the unchanged code, its successor in the history, the named definition, the file."""
         located = self._located
         span = located.new if isinstance(located, FollowedSpan) else None
@@ -119,7 +137,7 @@ class ClaimFinder:
     @property
     def is_lost(self) -> bool:
         """Return whether the named definition has no such value, and the cited line doesn't seem to have one either."""
-        if (self.found.queries and not self.found.is_guess) or self.since_cited or self._value.citation.fingerprint:
+        if (self._match.queries and not self._match.is_guess) or self.since_cited or self._value.citation.fingerprint:
             return False
         named = self.named_in(self._path, self.verifier)
         return bool(named) and not self._locator.shows_value(self._value, self._locator.file_of(self._value))
@@ -138,7 +156,12 @@ class ClaimFinder:
             return None
         verifier, span = self._at_citing_commit
         query = self._at(span, verifier)
-        return verifier.compare(query) if query else None
+        query = query and self._tested(query, verifier)
+        outcome = verifier.compare(query) if query else None
+        # Another use of the key is reviewed once, and may have been confirmed for another citation.
+        if outcome and outcome.happening is Happening.KEY_USE:
+            return EditOutcome(Standing.HOLDS, None, outcome.place)
+        return outcome
 
     @cached_property
     def _at_citing_commit(self) -> tuple[Verifier, CodeSpan] | None:

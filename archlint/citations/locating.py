@@ -22,6 +22,7 @@ from archlint.manifest.defaults import merge_defaults
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.tree import value_at
 from archlint.records import dataclass, replace
+from archlint.source_code.budget import RunBudget
 
 _MOST_COMMITS_BEHIND = 50
 """How far a branch may have been behind when it was squashed or rebased."""
@@ -58,7 +59,8 @@ class Timeline:
     """The files of a revision, and the commits that lead to it. `tips` is empty without git.
 
     `changed_since` lists the paths that code of a commit may have moved to. The commit may be "" for unknown.
-    `is_committed` means that the revision is a commit, so each of its citations has a history.
+    `is_committed` means that the revision is a commit, so each of its citations has a history. All timelines of a
+    run share its `budget`.
     """
 
     files: Snapshot
@@ -66,6 +68,7 @@ class Timeline:
     commits: Commits | None
     tips: Sequence[str]
     changed_since: Callable[[str], Iterable[str]]
+    budget: RunBudget
     is_committed: bool = False
 
 

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 def verification_of(value: CitedValue, locator: Locator) -> Verification | None:
-    """Return what the readers say about a cited value, or None if they know nothing."""
+    """Return what the readers say about a cited value, or None if there is no reader for it."""
     if not claims_of(value, locator.data):
         return None
     from archlint.citations.verification import verify

@@ -179,6 +179,12 @@ class CodeFile:
         return breaks
 
 
+def lines_only_in(file: CodeFile, other: CodeFile) -> list[int]:
+    """Return the lines of `file` whose code `other` doesn't have."""
+    kept = {"", *other.signatures}
+    return [line for line, signature in enumerate(file.signatures) if signature not in kept]
+
+
 def _shortened(line: str) -> str:
     """Replace the end of a very long line with its checksum, so that minified code can't stall a comparison."""
     if len(line) <= _MAX_LINE_LENGTH:

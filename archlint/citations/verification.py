@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping, Sequence
 
 from archlint.citations.claims import CodeClaim, claims_of, shows_other_values
 from archlint.citations.finding import ClaimFinder, verifier_of
@@ -17,8 +17,16 @@ from archlint.manifest.citations import CitedValue
 from archlint.manifest.grammar import DURATIONS
 from archlint.manifest.text.credentials import names_a_secret
 from archlint.records import NamedTuple, dataclass
-from archlint.source_code.readers.outcomes import EditOutcome, Extent, Standing, worst_of
-from archlint.source_code.syntax.nodes import UNVERIFIABLE
+from archlint.source_code.budget import CITATION_STEPS, limited_to
+from archlint.source_code.readers.outcomes import CodeReading, EditOutcome, Extent, Happening, Standing, worst_of
+from archlint.source_code.syntax.nodes import UNVERIFIABLE, UnverifiableError
+
+_NOUNS = {"key": "key", "guard": "check", "number": "number"}
+_DOUBTS = {
+    "key": "archlint can't show that every attempt sends the same key",
+    "guard": "archlint can't follow the check's lookup, or find where its marker is saved",
+    "number": "the call may also get another number, or read it in another unit",
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,6 +34,7 @@ class Verification:
     """Whether a value `holds` in the code at `span`, or which `fault` contradicts it.
 
     `has_changed` means that an edit since it was cited needed a review. It `is_current` if nothing is left to check.
+    `why_watched` is a clause for a value that doesn't hold. If it `is_unverifiable`, the readers didn't finish.
     """
 
     span: CodeSpan | None = None
@@ -35,6 +44,8 @@ class Verification:
     is_current: bool = False
     is_ambiguous: bool = False
     is_lost: bool = False
+    is_unverifiable: bool = False
+    why_watched: str = ""
 
 
 class DefinitionName(NamedTuple):
@@ -62,6 +73,7 @@ def verdict_of(outcome: EditOutcome, claim: CodeClaim, files: Snapshot, before: 
         numbers=numbers,
         may_be_secret=any(map(names_a_secret, outcome.labels)),
         covers_own_retries=outcome.extent is Extent.RERUNS,
+        is_about_other_use=outcome.happening is Happening.KEY_USE,
     )
 
 
@@ -76,26 +88,40 @@ def _finders(value: CitedValue, locator: Locator) -> list[ClaimFinder]:
     return [ClaimFinder(claim, value, locator, verifier) for claim in claims]
 
 
-def verify(value: CitedValue, locator: Locator) -> Verification | None:
-    """Return what the readers say about a cited value, or None if they can't read it."""
+def verify(value: CitedValue, locator: Locator) -> Verification:
+    """Return what the readers say about a cited value."""
     try:
-        return _verify(value, locator)
-    except UNVERIFIABLE:  # it counts as only watched
-        return None
+        with locator.timeline.budget.for_one_citation():
+            return _verify(value, locator)
+    except UNVERIFIABLE as error:
+        return Verification(is_unverifiable=True, why_watched=why_unverifiable(error, locator.file_of(value).path))
 
 
-def _verify(value: CitedValue, locator: Locator) -> Verification | None:
+def why_unverifiable(error: Exception, cited_path: str) -> str:
+    if isinstance(error, UnverifiableError) and error.unparsed:
+        path, line = error.unparsed
+        return f"archlint can't parse line {line + 1}" + ("" if path == cited_path else f" of {path}")
+    if isinstance(error, UnverifiableError) and error.is_run_exhausted:
+        return "the other citations have used up this run's step budget"
+    return "following the code takes too many steps"
+
+
+def _verify(value: CitedValue, locator: Locator) -> Verification:
     finders = _finders(value, locator)
     found = [finder for finder in finders if len(finder.found.queries) == 1 and not finder.found.is_guess]
-    checks = {
-        finder: worst_of([read.check() for read in finder.verifier.read(finder.found.queries[0])]) for finder in found
-    }
+    checks = {finder: _check(finder.verifier.read(finder.found.queries[0])) for finder in found}
     faults = (fault for finder in finders for fault in _faults(finder, checks.get(finder), locator))
     fault = next((fault for fault in faults if fault.evidence and not _is_overridden(fault, value, locator)), None)
     if not found:
         is_ambiguous = len(finders[0].found.queries) > 1 and not finders[0].found.is_guess
         has_changed = finders[0].since_cited is not None
-        return Verification(fault=fault, has_changed=has_changed, is_ambiguous=is_ambiguous, is_lost=finders[0].is_lost)
+        return Verification(
+            fault=fault,
+            has_changed=has_changed,
+            is_ambiguous=is_ambiguous,
+            is_lost=finders[0].is_lost,
+            why_watched="the citation fits several places" if is_ambiguous else _why_not_found(finders[0]),
+        )
     (query,) = found[0].found.queries
     span = extent_of(locator.timeline.files(query.path), query.lines)
     is_whole = span is not None and not shows_other_values(span, value, locator.data, [read.claim for read in found])
@@ -104,7 +130,35 @@ def _verify(value: CitedValue, locator: Locator) -> Verification | None:
     is_sound = Standing.BROKEN not in standings and all(check.standing is Standing.HOLDS for check in checks.values())
     holds = is_whole and is_sound
     has_changed = bool(standings - {Standing.HOLDS})
-    return Verification(span, holds, fault, has_changed, holds or (is_whole and all(history) and not has_changed))
+    is_current = holds or (is_whole and all(history) and not has_changed)
+    why = "" if holds else _why_unproven(checks, is_whole=is_whole)
+    return Verification(span, holds, fault, has_changed, is_current, why_watched=why)
+
+
+def _check(readings: Sequence[CodeReading]) -> EditOutcome:
+    """Return the worst check of a value's uses. One that derives another number, as `size * 3` does, doesn't count."""
+    checks = {reading: reading.check() for reading in readings}
+    fitting = (reading for reading in readings if checks[reading].happening is not Happening.OTHER_NUMBER)
+    literals = {(term.place, term.name) for reading in fitting for term in reading.terms if term.kind == "number"}
+
+    def is_derived(reading: CodeReading) -> bool:
+        has_literal = any((term.place, term.name) in literals for term in reading.terms)
+        return has_literal and checks[reading].happening is Happening.OTHER_NUMBER
+
+    return worst_of([check for reading, check in checks.items() if not is_derived(reading)])
+
+
+def _why_not_found(finder: ClaimFinder) -> str:
+    if finder.fails_self_test:
+        return f"the {_NOUNS[finder.claim.kind]} that archlint finds doesn't depend on the cited lines"
+    return f"archlint recognises no such {_NOUNS[finder.claim.kind]} on the cited lines"
+
+
+def _why_unproven(checks: Mapping[ClaimFinder, EditOutcome], *, is_whole: bool) -> str:
+    if not is_whole:
+        return "the cited code also sets values that archlint doesn't read"
+    unproven = (finder.claim.kind for finder, check in checks.items() if check.standing is not Standing.HOLDS)
+    return next(map(_DOUBTS.__getitem__, unproven), "an edit since it was cited may have broken it")
 
 
 def _faults(finder: ClaimFinder, check: EditOutcome | None, locator: Locator) -> Iterator[CodeVerdict]:
@@ -140,7 +194,8 @@ def name_for(value: CitedValue, locator: Locator) -> tuple[DefinitionName, bool]
     definitions = [found for found in (*named, *verifier.homes(query), *entries) if found.name]
     for definition in sorted(definitions, key=lambda found: found.module.path != cited_path):
         try:
-            candidates = finder.clearest(finder.candidates_in([definition], verifier), verifier)
+            with limited_to(CITATION_STEPS):
+                candidates = finder.clearest(finder.candidates_in([definition], verifier), verifier)
         except UNVERIFIABLE:  # another name, or else a fingerprint, is written
             continue
         places = [{reading.place for reading in verifier.read(candidate)} for candidate in candidates]

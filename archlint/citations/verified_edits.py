@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 
 from archlint.citations.claims import claims_of, shows_other_values
 from archlint.citations.finding import ClaimFinder, readers_for, verifier_of
@@ -10,53 +10,126 @@ from archlint.citations.following import FollowedSpan, Follower
 from archlint.citations.homes import CitedHome
 from archlint.citations.locating import Locator
 from archlint.citations.missing import is_missing
+from archlint.citations.references import References
 from archlint.citations.snapshots import Snapshot
 from archlint.citations.source_files import CodeFile
 from archlint.citations.spans import CodeSpan, extent_of, span_of
-from archlint.citations.touched import CodeVerdict, EditedCitation, Touched
-from archlint.citations.verification import verdict_of
+from archlint.citations.touched import CodeVerdict, EditedCitation, Touched, edit_with
+from archlint.citations.verification import verdict_of, verify, why_unverifiable
 from archlint.manifest.citations import CitedValue
 from archlint.records import replace
 from archlint.source_code.readers.outcomes import Happening, Standing
+from archlint.source_code.self_test import tested
 from archlint.source_code.shortcut import intact_uses
 from archlint.source_code.syntax.differences import CodeDifference
 from archlint.source_code.syntax.nodes import UNVERIFIABLE
 from archlint.source_code.verifier import CodeQuery
 
+TextEdits = Callable[[], Sequence[Touched]]
+_FEW_FILES = 5
+"""With more related files, climbing through each edited caller takes too long to be the first thing to try."""
+
 
 class CitationChange:
-    """One citation of the `base`, and the `difference` between its code and the files `after` the change."""
+    """One citation of the `base`, and the `difference` between its code and the files `after` the change.
+
+    Traces follow the changed files, or only those in `followed`.
+    """
 
     def __init__(
-        self, value: CitedValue, base: Locator, after: Snapshot, difference: CodeDifference, follower: Follower
+        self,
+        value: CitedValue,
+        base: Locator,
+        after: Snapshot,
+        difference: CodeDifference,
+        follower: Follower,
+        followed: frozenset[str] | None = None,
     ) -> None:
         self._value = value
         self._base = base
         self._before = base.timeline.files
         self._after = after
         self._follower = follower
-        self._verifier = verifier_of(difference)
+        self._verifier = verifier_of(difference, followed)
         self._finders = [ClaimFinder(claim, value, base, self._verifier) for claim in claims_of(value, base.data)]
 
-    def edits(self, home: CitedHome | None, by_text: Iterable[Touched]) -> Sequence[Touched]:
+    def edits(self, home: CitedHome | None, by_text: TextEdits, references: References) -> Sequence[Touched]:
         """Return what the change does to the value. `by_text` is only used where the readers leave a doubt."""
         try:
-            if home and (intact := self._intact(home)):
+            with self._base.timeline.budget.for_one_citation():
+                return self._verified_edits(home, by_text, references)
+        except UNVERIFIABLE as error:
+            why = why_unverifiable(error, self._base.file_of(self._value).path)
+        edits = self._without_guesses(by_text()) or self._doubts(when_edited=True) or references.doubts()
+        return [replace(edit, why_watched=why) if isinstance(edit, EditedCitation) else edit for edit in edits]
+
+    def _verified_edits(self, home: CitedHome | None, by_text: TextEdits, references: References) -> Sequence[Touched]:
+        paths = self._verifier.difference.paths
+        if len(paths) > _FEW_FILES and (intact := self._intact_alone(by_text, references)):
+            if all(edit.still_holds for edit in intact):
                 return intact
-            edits = [edit for finder in self._finders for edit in self._edits_of(finder)]
-        except UNVERIFIABLE:
-            return list(by_text) or self._doubts(Happening.UNPARSED)
+        try:
+            return self._traced_edits(home, by_text, references)
+        except UNVERIFIABLE:  # other changed files can make a trace too long
+            if paths - {self._base.file_of(self._value).path} and (alone := self._intact_alone(by_text, references)):
+                return alone
+            raise
+
+    def _intact_alone(self, by_text: TextEdits, references: References) -> Sequence[Touched]:
+        """Return the edits if the value holds without following other changed files. Those may only add a doubt."""
+        own_file = frozenset({self._base.file_of(self._value).path})
+        alone = CitationChange(
+            self._value, self._base, self._after, self._verifier.difference, self._follower, own_file
+        )
+        try:
+            edits = alone._edits_of_value(by_text)
+        except UNVERIFIABLE:  # the caller reports why all files together can't be followed, or follows them
+            return []
+        return alone._with_references(edits, references) if edits and all(edit.still_holds for edit in edits) else []
+
+    def _traced_edits(self, home: CitedHome | None, by_text: TextEdits, references: References) -> Sequence[Touched]:
+        intact = self._intact(home) if home else []
+        if intact and not references.doubts(is_read=True):
+            return intact
+        return self._with_references(self._edits_of_value(by_text), references)
+
+    def _with_references(self, edits: Sequence[Touched], references: References) -> Sequence[Touched]:
+        """Return the edits, or if all hold, the doubts about code that the traces don't cover."""
+        if not all(edit.still_holds for edit in edits):
+            return edits
+        queries = [query for finder in self._finders if not finder.found.is_guess for query in finder.found.queries]
+        traced = {
+            found for query in queries for reading in self._verifier.read(query) for found in reading.trace.followed
+        }
+        return references.doubts(traced, is_read=bool(queries)) or edits
+
+    def _edits_of_value(self, by_text: TextEdits) -> Sequence[Touched]:
+        edits = [edit for finder in self._finders for edit in self._edits_of(finder)]
         if broken := [edit for edit in edits if edit.verdict and edit.verdict.is_broken]:
             return broken
         found = [finder for finder in self._finders if finder.found.queries and not finder.found.is_guess]
         if self._finders[0].is_lost and is_missing(self._value, self._base):  # that gets its own line
             return [edit for edit in edits if not edit.still_holds]
         if not found:
-            return [*edits, *(list(by_text) or self._doubts(Happening.OVERRIDDEN))]
+            return by_text() or edits or self._doubts(when_edited=False)
         query = found[0].found.queries[0]
         if shows_other_values(self._span_of(query), self._value, self._base.data, [finder.claim for finder in found]):
-            return [*by_text, *edits]
+            return [*by_text(), *edits]
+        if not all(edit.still_holds for edit in edits):
+            if dropping := [edit for edit in by_text() if isinstance(edit, EditedCitation) and edit.drops_key]:
+                return dropping
         return [*edits, *self._edits_of_unread_uses(query, by_text)]
+
+    def _without_guesses(self, by_text: Sequence[Touched]) -> Sequence[Touched]:
+        """Return the text's edits. If the base verifies the value, only deleting the cited code or key may block."""
+        if not by_text or not verify(self._value, self._base).holds:
+            return by_text
+        return [
+            replace(edit, is_indirect=True)
+            if isinstance(edit, EditedCitation) and edit.followed.new and not edit.drops_key
+            else edit
+            for edit in by_text
+        ]
 
     def _intact(self, home: CitedHome) -> list[EditedCitation]:
         claim = self._finders[0].claim
@@ -65,8 +138,10 @@ class CitationChange:
         if shows_other_values(span, self._value, self._base.data, [claim]):
             return []
         outcomes = intact_uses(self._verifier, query, home.definition) or ()
+        if outcomes and home.lines and not claim.number and tested(query, self._verifier) != query:
+            return []
         verdicts = (verdict_of(outcome, claim, self._after) for outcome in outcomes)
-        return [_edit_with(verdict, self._value, span, self._follower) for verdict in verdicts]
+        return [edit_with(verdict, self._value, span, self._follower) for verdict in verdicts]
 
     def _span_of(self, query: CodeQuery) -> CodeSpan:
         file = self._before(query.path)
@@ -76,25 +151,29 @@ class CitationChange:
         found = finder.found
         for query in (*found.queries, *found.rivals):
             outcome = self._verifier.compare(query)
-            is_weak_guess = found.is_guess and not _may_block_on_a_guess(finder)
+            # Any branch may look like a check, and a lost citation gets its own line.
+            is_weak_guess = found.is_guess and (finder.claim.kind == "guard" or finder.is_lost)
             if outcome is None or (is_weak_guess and outcome.standing is not Standing.BROKEN):
                 continue
             if outcome.standing is not Standing.HOLDS and [query] != found.queries:
                 outcome = replace(outcome, standing=Standing.UNKNOWN, happening=Happening.AMBIGUOUS)
-            elif is_weak_guess:
+            elif found.is_guess and outcome.standing is Standing.BROKEN:
                 outcome = replace(outcome, standing=Standing.UNKNOWN)
             verdict = verdict_of(outcome, finder.claim, self._after, self._before)
-            yield _edit_with(verdict, self._value, self._span_of(query), self._follower)
+            yield edit_with(verdict, self._value, self._span_of(query), self._follower)
 
-    def _edits_of_unread_uses(self, query: CodeQuery, by_text: Iterable[Touched]) -> Iterator[EditedCitation]:
+    def _edits_of_unread_uses(self, query: CodeQuery, by_text: TextEdits) -> Iterator[EditedCitation]:
         """Yield the text's edits of a cited constant's uses that no reader understands."""
         unread = {(user.module.path, line) for user in self._verifier.unread_users(query) for line in user.lines}
-        for edit in by_text if unread else ():
+        for edit in by_text() if unread else ():
             if isinstance(edit, EditedCitation) and (edit.cited.file.path, edit.cited.lines.start) in unread:
                 yield edit
 
-    def _doubts(self, why: Happening) -> list[Touched]:
-        """Return a doubt if an unverified citation's text is unchanged, but code that it may depend on is edited."""
+    def _doubts(self, *, when_edited: bool) -> list[Touched]:
+        """Return a doubt if an unverified citation's text is unchanged, but code that it may depend on is edited.
+
+        With `when_edited`, any edit of its function, or of one that uses it, counts too.
+        """
         located = self._base.locate(self._value)
         span = located.new if isinstance(located, FollowedSpan) else None
         verifier = self._verifier
@@ -103,34 +182,13 @@ class CitationChange:
             return []
         query = self._finders[0].query_for(span)
         names = set(span.tokens) - {home.name for home in verifier.homes(query)}
-        if not (verifier.is_edited(query) if why is Happening.UNPARSED else verifier.edits_any(names)):
+        if not (verifier.is_edited(query) if when_edited else verifier.edits_any(names)):
             return []
-        verdict = CodeVerdict(self._finders[0].claim.path, why, evidence=self._follower.follow(span).new)
-        return [_edit_with(verdict, self._value, span, self._follower)]
-
-
-def _may_block_on_a_guess(finder: ClaimFinder) -> bool:
-    """Return whether the file's only key or number is likely the cited one. Any branch may look like a check."""
-    return finder.claim.kind != "guard" and not finder.is_lost
+        verdict = CodeVerdict(
+            self._finders[0].claim.path, Happening.OVERRIDDEN, evidence=self._follower.follow(span).new
+        )
+        return [edit_with(verdict, self._value, span, self._follower)]
 
 
 def _code_in(file: CodeFile) -> list[str]:
     return [line.rstrip() for line in file.lines if line.strip()]
-
-
-def _edit_with(verdict: CodeVerdict, value: CitedValue, span: CodeSpan, follower: Follower) -> EditedCitation:
-    """Return the edit for a verdict. It is reported at its evidence, or else where the deleted code was."""
-    if not verdict.happening:
-        return EditedCitation(value, span, FollowedSpan(span, span.file), verdict=verdict)
-    followed = follower.follow(span)
-    evidence = verdict.evidence
-    if evidence is None:
-        return EditedCitation(value, span, followed, verdict=verdict)
-    if evidence.fingerprint == value.citation.fingerprint:
-        # A confirmation must differ from the citation, so it also covers the line above.
-        start = max(evidence.file.code_lines(range(evidence.lines.start)), default=0)
-        verdict = replace(verdict, evidence=span_of(evidence.file, range(start, evidence.lines.stop)))
-    is_cited_line = any(place and evidence.overlaps(place) for place in (verdict.span, followed.new))
-    if verdict.span or followed.new or not verdict.is_broken:
-        followed = FollowedSpan(span, evidence.file, evidence)
-    return EditedCitation(value, span, followed, is_related=bool(verdict.span) and not is_cited_line, verdict=verdict)

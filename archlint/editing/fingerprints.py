@@ -6,7 +6,6 @@ from collections.abc import Iterator, Sequence
 
 from archlint.citations.audit import Audit, AuditedCitation, audited_citations
 from archlint.citations.citing import citation_for, path_from_manifest
-from archlint.citations.claims import claims_of
 from archlint.citations.following import FollowedSpan
 from archlint.citations.locating import Locator
 from archlint.citations.numbers import shows
@@ -54,7 +53,7 @@ def _completed(audited: AuditedCitation, locator: Locator) -> CodeCitation:
     if verification and (verification.fault or verification.has_changed):
         return value.citation
     if verification is None or verification.span is None or not verification.holds:
-        is_newly_unverifiable = verification is None and value.citation.definition and claims_of(value, locator.data)
+        is_newly_unverifiable = verification and verification.is_unverifiable and value.citation.definition
         return value.citation if is_newly_unverifiable else _with_fingerprint(audited, locator)
     from archlint.citations.verification import name_for
 

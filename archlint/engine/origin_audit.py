@@ -10,7 +10,7 @@ from archlint.citations.citing import citation_for
 from archlint.citations.following import FollowedSpan
 from archlint.citations.locating import Locator, LostReason
 from archlint.citations.source_files import Unreadable
-from archlint.engine.findings.code_notes import CitingValue, CodeNote, CodeNoteKind, OriginAudit
+from archlint.engine.findings.code_notes import CitingValue, CodeNote, CodeNoteKind, OriginAudit, WatchedValue
 from archlint.files.discovery import shown_path
 from archlint.manifest.field_paths import format_route
 from archlint.manifest.pasted.origin_lines import origin_line, value_line
@@ -24,6 +24,7 @@ if TYPE_CHECKING:
     from archlint.engine.findings.results import Report
     from archlint.files.discovery import Source
     from archlint.files.tree import Tree
+    from archlint.manifest.citations import CitedValue
 
 _KINDS: dict[LostReason, CodeNoteKind] = {
     LostReason.UNREADABLE: "unreadable",
@@ -35,32 +36,53 @@ _KINDS: dict[LostReason, CodeNoteKind] = {
 
 
 def with_origin_audit(report: Report, manifests: Sequence[Source], tree: Tree) -> Report:
-    """Return the report with the number of manifest values that cite code, and a note on each stale citation."""
+    """Return the report with the number of manifest values that cite code, and those that are stale or only watched."""
     audit = Audit(tree)
     total = 0
     notes = []
-    protections: dict[object, list[Protection]] = {}
+    worst_of_origins: list[tuple[AuditedCitation, Locator]] = []
+    levels = get_args(Protection)
     for source in manifests:
         locator = audit.locator(read(source.content, source.name))
         total += len(locator.values)
+        by_origin: dict[object, list[AuditedCitation]] = {}
         for audited in audited_citations(locator):
-            protections.setdefault((source.name, audited.value.origin_path), []).append(audited.protection)
+            by_origin.setdefault(audited.value.origin_path, []).append(audited)
             if not audited.is_current:
                 notes.append(_note(audited, locator, audit.root_of(locator.document)))
-    # An origin with several places is as good as its worst.
-    levels = get_args(Protection)
-    worst = [max(found, key=levels.index) for found in protections.values()]
-    counts = tuple((level, worst.count(level)) for level in levels)
-    return replace(report, origin_audit=OriginAudit(total, tuple(notes), counts))
+        # An origin with several places is as good as its worst.
+        for places in by_origin.values():
+            worst_of_origins.append((max(places, key=lambda place: levels.index(place.protection)), locator))
+    protections = [audited.protection for audited, _ in worst_of_origins]
+    counts = tuple((level, protections.count(level)) for level in levels)
+    watched = tuple(
+        _watched_value(audited, locator, audit.root_of(locator.document))
+        for audited, locator in worst_of_origins
+        if audited.protection == "watched"
+    )
+    return replace(report, origin_audit=OriginAudit(total, tuple(notes), counts, watched))
+
+
+def _citing_value(value: CitedValue, locator: Locator) -> CitingValue:
+    document = locator.document
+    path = format_route(value.paths[0], locator.data)
+    line = value.comment_line or document.spans.nearest(value.origin_path)[1].line
+    return CitingValue(path, f"`{path}`", document.name, line)
+
+
+def _watched_value(audited: AuditedCitation, locator: Locator, root: str) -> WatchedValue:
+    value = audited.value
+    result = audited.result
+    file = result.file if isinstance(result, FollowedSpan) else locator.file_of(value)
+    line = result.line if isinstance(result, FollowedSpan) else value.citation.first
+    return WatchedValue(_citing_value(value, locator), shown_path(f"{root}/{file.path}"), line, audited.why_watched)
 
 
 def _note(audited: AuditedCitation, locator: Locator, root: str) -> CodeNote:
     """Return the note on a stale citation, with the line that would confirm it if its code still exists."""
     value = audited.value
     document = locator.document
-    path = format_route(value.paths[0], locator.data)
-    manifest_line = value.comment_line or document.spans.nearest(value.origin_path)[1].line
-    values = (CitingValue(path, f"`{path}`", document.name, manifest_line),)
+    values = (_citing_value(value, locator),)
     result = audited.result
     if audited.verification and audited.verification.fault:
         return _contradiction(audited, audited.verification.fault, locator, root, values)

@@ -8,6 +8,7 @@ from itertools import islice
 
 from archlint.records import dataclass, replace
 from archlint.source_code.entries import counterpart, users_of
+from archlint.source_code.readers.key_uses import with_other_uses
 from archlint.source_code.readers.outcomes import CodeReading, EditOutcome, Happening, Reader, Standing, worst_of
 from archlint.source_code.syntax.codebase import Codebase
 from archlint.source_code.syntax.differences import CodeDifference
@@ -16,6 +17,7 @@ from archlint.source_code.syntax.nodes import UnverifiableError
 from archlint.source_code.tracing.terms import CodeLine, Term
 from archlint.source_code.tracing.trace import CodeTrace
 from archlint.source_code.tracing.tracer import trace_of
+from archlint.source_code.unparsed import reject_new_errors, reject_unparsed_lines, reject_unparsed_uses
 from archlint.source_code.untraced import with_untraced_edits
 
 _MAX_HOPS = 3
@@ -42,22 +44,26 @@ class CodeQuery:
 
 
 class Verifier:
-    """Reads values in the base of a `difference`, whose changed files are always followed.
+    """Reads values in the base of a `difference`. It always follows the files in `followed`, or else all changed ones.
 
     Other files are only parsed if the value itself depends on a name from them. Methods raise UnverifiableError if
     the cited definition can't be traced.
     """
 
-    def __init__(self, difference: CodeDifference) -> None:
+    def __init__(self, difference: CodeDifference, followed: frozenset[str] | None = None) -> None:
         self.difference = difference
         self.code = difference.before
         self._head = difference.after
-        self._changed = difference.paths
+        self._changed = difference.paths if followed is None else followed
         self.trace = cache(trace_of)
+        self._followed_by = cache(self._find_followed)
         self._read = cache(self._find_readings)
 
     def read(self, query: CodeQuery) -> Sequence[CodeReading]:
-        return self._read(query, self._visible_for(query))
+        readings = self._read(query, self.visible_for(query))
+        for reading in readings:
+            reject_unparsed_uses(reading.trace, reading)
+        return readings
 
     def candidates(self, readers: Sequence[Reader], definition: CodeDefinition) -> Sequence[CodeReading]:
         """Return each recognisable value in a definition and its helpers."""
@@ -86,13 +92,14 @@ class Verifier:
         users = (user for home in self.homes(query) if not home.is_function for user in self._users(home))
         return [user for user in users if user not in followed and self._is_edited(user)]
 
-    def _visible_for(self, query: CodeQuery) -> frozenset[str]:
+    def visible_for(self, query: CodeQuery) -> frozenset[str]:
         """Return the files that a trace needs to follow for this value."""
         visible = self._changed | {query.path, query.used_in or query.path}
         readings = self._read(query, visible)
         needed = {path for found in readings for path in _files_behind(found.terms, found.trace, self.code)}
         for home in () if readings else self.homes(query):
             trace = self.trace(home, self.code, visible)
+            reject_unparsed_lines(trace, query.cited)
             cited = [term for term in trace.unresolved if term.place in query.cited]
             needed.update(_files_behind(cited, trace, self.code))
         return visible | needed if self._read(query, visible | needed) else visible
@@ -125,7 +132,7 @@ class Verifier:
                 readings += (reading for reading in own if reading.is_sent)
         return list(dict.fromkeys(readings))
 
-    def _followed_by(self, user: CodeDefinition, visible: frozenset[str]) -> Container[CodeDefinition]:
+    def _find_followed(self, user: CodeDefinition, visible: frozenset[str]) -> Container[CodeDefinition]:
         try:
             return self.trace(user, self.code, visible).followed
         except UnverifiableError:
@@ -142,7 +149,7 @@ class Verifier:
 
     def compare(self, query: CodeQuery) -> EditOutcome | None:
         """Return what the head does to a value, or None if the cited lines have none that a reader knows."""
-        visible = self._visible_for(query)
+        visible = self.visible_for(query)
         outcome, needed = self._compare(query, visible)
         # Both revisions follow the same files, so that only the edit makes their traces differ.
         if outcome and not needed <= visible:
@@ -156,7 +163,7 @@ class Verifier:
         for reading in self._read(query, visible):
             entry = counterpart(reading.trace.entry, self.code, self._head, self._changed)
             if entry is None:
-                self._reject_new_errors(reading)
+                reject_new_errors(reading, None, self.difference)
                 outcomes[reading] = EditOutcome(Standing.UNKNOWN, Happening.CALL_GONE)
                 continue
             trace = self.trace(entry, self._head, visible, tuple(reading.trace.parameters))
@@ -166,17 +173,14 @@ class Verifier:
             outcomes[reading] = outcome
         return _combined(outcomes), needed
 
-    def _reject_new_errors(self, reading: CodeReading) -> None:
-        """Raise UnverifiableError if the head breaks the syntax of a file in which it edits the traced code."""
-        for definition in reading.trace.followed:
-            module = self._head.module(definition.module.path)
-            if module and module.has_error and not definition.module.has_error and self._is_edited(definition):
-                raise UnverifiableError
-
     def outcome_of(self, reading: CodeReading, trace: CodeTrace) -> EditOutcome:
         """Return what the head's trace shows, or only a doubt if code outside it may provide or override the value."""
-        self._reject_new_errors(reading)
-        return with_untraced_edits(reading.compare(trace), reading, trace, self.difference)
+        reject_unparsed_uses(reading.trace, reading)
+        reject_unparsed_uses(trace, reading)
+        outcome = with_other_uses(reading.compare(trace), reading, trace)
+        if outcome.standing is not Standing.HOLDS:
+            reject_new_errors(reading, trace, self.difference)
+        return with_untraced_edits(outcome, reading, trace, self.difference)
 
 
 def first_readings(

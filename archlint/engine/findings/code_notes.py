@@ -42,7 +42,8 @@ class CodeNote:
     `numbers` are a replaced number and its replacement.
     `origin_lines` confirm the code when they are pasted. `is_untried` means that its trial couldn't finish.
     `happening` says what an edit does to a verified value. With `updates_value`, the lines set a new number instead.
-    `is_unrelated` means that the change has nothing to do with the missing code.
+    `is_unrelated` means that the change has nothing to do with the missing code. `why_watched` is a clause that says
+    why the values are only watched.
     """
 
     kind: CodeNoteKind
@@ -56,6 +57,7 @@ class CodeNote:
     happening: str = ""
     updates_value: bool = False
     is_unrelated: bool = False
+    why_watched: str = ""
 
     @property
     def needs_review(self) -> bool:
@@ -88,9 +90,20 @@ def merged_notes(notes: Iterable[CodeNote]) -> tuple[CodeNote, ...]:
 
 
 @dataclass(frozen=True, slots=True)
+class WatchedValue:
+    """A `value` whose code at `line` of `file` is only watched. `reason` is a clause."""
+
+    value: CitingValue
+    file: str
+    line: int
+    reason: str
+
+
+@dataclass(frozen=True, slots=True)
 class OriginAudit:
     """The `notes` on the citations that are stale or can't be verified, out of `total`. `counts` are of origins."""
 
     total: int
     notes: tuple[CodeNote, ...]
     counts: tuple[tuple[Protection, int], ...]
+    watched: tuple[WatchedValue, ...]

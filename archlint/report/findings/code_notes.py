@@ -9,7 +9,7 @@ from archlint.phrases import as_sentence, counted, first_few, listed
 from archlint.production.blind_spots import how_to_paste
 
 if TYPE_CHECKING:
-    from archlint.engine.findings.code_notes import CodeNote, OriginAudit
+    from archlint.engine.findings.code_notes import CodeNote, OriginAudit, WatchedValue
     from archlint.engine.findings.results import Report
 
 _STALE_NAMED = 3
@@ -52,7 +52,9 @@ def change_note_line(note: CodeNote) -> str:
     if note.kind == "new-work":
         return f"Not in the manifest: {_filled(_NEW_WORK[note.detail], note)}, and list this line under `origins`."
     untried = " archlint couldn't finish testing the effect." if note.is_untried else ""
-    return _filled(_CHANGE_TEMPLATES[note.kind], note) + untried + _how_to_confirm(note)
+    now = "now " if note.kind == "confirmed" else ""
+    watched = f" It is {now}only watched, because {note.why_watched}." if note.why_watched else ""
+    return _filled(_CHANGE_TEMPLATES[note.kind], note) + untried + watched + _how_to_confirm(note)
 
 
 def change_note_lines(report: Report, *, lists_all: bool = True) -> list[str]:
@@ -86,12 +88,13 @@ def stale_origin_line(note: CodeNote) -> str:
 
 
 def stale_origin_lines(audit: OriginAudit, *, lists_all: bool) -> Iterator[str]:
-    """Yield how many values are protected, and then each stale origin or one line that counts them."""
+    """Yield how many values are protected, and then each watched and stale one, or a line that counts the stale."""
     if audit.total:
         labels = {"watched": "only watched"}
         yield f"Cited values: {', '.join(f'{count:,} {labels.get(level, level)}' for level, count in audit.counts)}."
     stale = [note for note in audit.notes if note.kind != "no-history"]
     if lists_all:
+        yield from map(_watched_line, audit.watched)
         yield from map(stale_origin_line, stale)
     elif stale:
         reasons = first_few(list(dict.fromkeys(map(_why_stale, stale))), _STALE_NAMED, "; ")
@@ -101,6 +104,10 @@ def stale_origin_lines(audit: OriginAudit, *, lists_all: bool) -> Iterator[str]:
             f"Unverified origins: {unverified:,} of {audit.total:,} have neither a fingerprint nor a git history. "
             "Run `archlint check --fix` once in a full clone."
         )
+
+
+def _watched_line(watched: WatchedValue) -> str:
+    return f"Only watched: {watched.value.label} at {watched.file}:{watched.line}, because {watched.reason}."
 
 
 def review_counts(notes: Sequence[CodeNote]) -> list[str]:

@@ -11,6 +11,7 @@ from archlint.engine.reporting.causes import merge_repeats
 from archlint.version import VERSION
 
 if TYPE_CHECKING:
+    from archlint.engine.findings.code_notes import WatchedValue
     from archlint.engine.findings.listed_edits import ListedEdit
     from archlint.engine.findings.results import (
         DatedWaiver,
@@ -62,6 +63,7 @@ def _optional_members(report: Report) -> Iterator[tuple[str, str]]:
         yield "without_limits", _rows(report.without_limits)
     if report.origin_audit:
         yield "cited_values", _encode(dict(report.origin_audit.counts))
+        yield "watched_values", _rows(map(_watched_value_json, report.origin_audit.watched))
         yield "stale_origins", _rows(_code_notes_json(report))
     if report.other_systems or report.unread_systems:
         yield "others", _rows(_others_json(report))
@@ -114,6 +116,10 @@ def _code_notes_json(report: Report) -> Iterator[dict[str, object]]:
             "origin_lines": [line.text for line in note.origin_lines],
             "message": change_note_line(note) if report.since else stale_origin_line(note),
         }
+
+
+def _watched_value_json(watched: WatchedValue) -> dict[str, object]:
+    return {"path": watched.value.path, "file": watched.file, "line": watched.line, "reason": watched.reason}
 
 
 def _unchecked_finding_json(unchecked: UncheckedFinding) -> dict[str, object]:

@@ -49,6 +49,7 @@ def report_schema(draft: Draft = "2020-12") -> Schema:
             notes=_list("What was skipped, or checked differently from what the files specify", {"type": "string"}),
             others=_list("Other teams' systems. Unread systems that a change needs are listed in `since`", _OTHER),
             cited_values=_CITED_VALUES,
+            watched_values=_list("The values that `cited_values` counts as `watched`", _WATCHED_VALUE),
             stale_origins=_list("Citations that are stale or can't be verified, without --new-since", _CODE_NOTE),
             inventory=_INVENTORY,
             since=_SINCE,
@@ -367,6 +368,13 @@ _CITED_VALUES = _closed_object(
     watched=_count("The value isn't verified, but edits of its code are reported"),
     contradicted=_count("The code has another value, or has lost the safeguard"),
     lost=_count("The cited code is missing"),
+)
+_WATCHED_VALUE = _closed_object(
+    "A value whose cited code isn't verified",
+    path=_text("Field path"),
+    file=_text("The cited file"),
+    line=_count("Line number in that file"),
+    reason=_text("Why it isn't verified"),
 )
 _CODE_NOTE = _closed_object(
     "A place in application code",

@@ -4,11 +4,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from functools import lru_cache
 from itertools import pairwise, takewhile
 
 from archlint.records import dataclass, replace
-from archlint.source_code.syntax.nodes import UnverifiableError
+from archlint.source_code.budget import TRACE_STEPS, limited_to, spend, trace_cache
 from archlint.source_code.tracing.calls import is_building, is_computing, is_sending
 from archlint.source_code.tracing.conditions import ALWAYS, NEVER, Condition
 from archlint.source_code.tracing.memory import changed_objects
@@ -18,7 +17,6 @@ from archlint.source_code.tracing.trace import CodeTrace, Step
 from archlint.source_code.vocabulary import has_verb, has_word, is_named, plain, time_units, words_in
 
 _HEADER_LINE = re.compile(r"(\w+(?:-\w+)+): ?(.*)")
-_MAX_VALUES = 5_000
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,12 +44,13 @@ class PassedValue:
         return "".join(words[1:] if len(words) > 1 and words[0] in ("set", "with") else words)
 
 
-@lru_cache(maxsize=4096)
+@trace_cache(4096)
 def values_reaching(step: Step, trace: CodeTrace) -> list[PassedValue]:
     """Return the values that reach a step. A later one overrides an earlier one of the same name."""
     search = _Search(step, trace)
     wrappers = filter(_applies_inside, step.term.scopes)
-    values = [passed for term in (*wrappers, step.term) for passed in search.values_in(term, True)]
+    with limited_to(TRACE_STEPS):  # choices can double the values on each line
+        values = [passed for term in (*wrappers, step.term) for passed in search.values_in(term, True)]
     return [passed for passed in values if not trace.conditions.implies(step.condition, -passed.condition)]
 
 
@@ -143,8 +142,7 @@ class _Search:
             for change in self._trace.changes.get(term.identity, ()):
                 if change.order < self._step.order or SETUP in change.term.scopes:
                     values = self._after(change, term, values)
-            if len(values) > _MAX_VALUES:
-                raise UnverifiableError
+            spend(1 + len(values))
             self._found[term, is_receiver] = values
         return self._found[term, is_receiver]
 
@@ -212,6 +210,7 @@ class _Search:
         # In `setTimeout(() => controller.abort(), 5000)`, the controller gets the timer's values.
         chained = takewhile(lambda term: words_in(term.name)[:1] == ("with",), change.term.receiver.chain())
         sources = change.term.scopes[-1:] if change.term.name == "abort" else (*chained, change.term)
+        spend(len(values))
         added = (passed for source in sources for passed in self._set_by(source))
         return [*values, *self._nested(added, labels, change.condition)]
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import cached_property
 
+from archlint.source_code.budget import spend
 from archlint.source_code.readers.markers import (
     commits,
     is_claim,
@@ -20,11 +21,13 @@ from archlint.source_code.vocabulary import has_verb, has_word
 
 _MAX_TESTS = 8
 """A check's truth table has a row for each combination of its tests."""
+_TESTS_PER_STEP = 20
 _MARKER, _OTHER_CALL, _WRITE = 1, 10, 100
 
 
 def possible_results(step: Step, trace: CodeTrace, tests: Sequence[Term]) -> frozenset[int]:
     """Return the rows of the tests' truth table in which a step can happen. They may be from another revision."""
+    spend(len(trace.tests) // _TESTS_PER_STEP)
     bits = {meaning_of(test): bit for bit, test in enumerate(tests)}
     columns = {number: bits[meaning_of(test)] for number, test in enumerate(trace.tests) if meaning_of(test) in bits}
     return trace.conditions.possible_rows(step.condition, columns, len(tests))
@@ -43,6 +46,7 @@ class DuplicateCheck:
     """`queries` are the steps among the `lookups`. `tests` include those under which the check is skipped."""
 
     def __init__(self, trace: CodeTrace, tests: Sequence[Term]) -> None:
+        spend(len(trace.steps) + len(trace.tests))
         self.trace = trace
         self.own_tests = tests
         self.lookups = [term for test in tests for term in lookup_terms(test, trace)]
@@ -67,6 +71,14 @@ class DuplicateCheck:
             tests += self.trace.tests_in(conditions.given(if_true, if_false))
             tests += self.trace.tests_in(conditions.given(if_false, if_true))
         return tests
+
+    @cached_property
+    def has_guessed_markers(self) -> bool:
+        return bool(self.markers) and not markers_of(self.lookups, self.trace, may_guess=False)
+
+    def is_guessed_write(self, step: Step) -> bool:
+        """Return whether nothing but its place behind the check suggests that a step writes."""
+        return self.weight(step) == _OTHER_CALL
 
     def weight(self, step: Step) -> int:
         """Return how likely a step is to be the write that the check is for."""

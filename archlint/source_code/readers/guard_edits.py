@@ -60,7 +60,7 @@ class GuardEdit:
         for write in check.writes:
             new = self._pair.successor(write)
             if new and not self._is_protected(new, write):
-                yield self._unprotected(new, is_main=write in main or write in check.markers)
+                yield self._unprotected(new, is_main=self._is_certainly_needed(write, main))
             elif new and write in main:
                 if not _locks(write, self._base) <= _locks(new, self._head):
                     yield self._doubt(Happening.LOCK, new.term)
@@ -79,6 +79,15 @@ class GuardEdit:
                 yield self._found(Standing.BROKEN, Happening.BYPASS, [step.term])
             elif originals or gone or (store_of(step.term) in stores and has_verb("writes", step.term.name)):
                 yield self._doubt(Happening.NEW_CALL, step.term)
+
+    def _is_certainly_needed(self, write: Step, main: Sequence[Step]) -> bool:
+        """Return whether the check is for this step. A guess only counts if no other candidate stays protected."""
+        check = self._check
+        if write not in main and write not in check.markers:
+            return False
+        is_guess = check.has_guessed_markers if write in check.markers else check.is_guessed_write(write)
+        successors = ((self._pair.successor(other), other) for other in main)
+        return not is_guess or not any(new and self._is_protected(new, old) for new, old in successors)
 
     def _unprotected(self, write: Step, *, is_main: bool) -> EditOutcome:
         """Return why a write can now happen for a result of the check that used to prevent it."""

@@ -6,11 +6,12 @@ from collections.abc import Container, Sequence
 
 from archlint.source_code.readers.checks import DuplicateCheck, check_with
 from archlint.source_code.readers.guard_edits import GuardEdit
+from archlint.source_code.readers.key_uses import looked_up_keys
 from archlint.source_code.readers.markers import is_claim, lookup_terms, may_write
 from archlint.source_code.readers.matching import paired
 from archlint.source_code.readers.outcomes import EditOutcome, Standing
 from archlint.source_code.tracing.terms import NOTHING, SELF, SETUP, CodeLine, Term
-from archlint.source_code.tracing.trace import CodeTrace
+from archlint.source_code.tracing.trace import CodeTrace, Step
 
 
 def read_guards(trace: CodeTrace, cited: Container[CodeLine] | None) -> list[GuardReading]:
@@ -53,14 +54,19 @@ def _argument_terms(calls: Sequence[Term]) -> list[Term]:
 class GuardReading:
     def __init__(self, check: DuplicateCheck) -> None:
         self.trace = check.trace
-        self.target = check.writes[0].term.place
+        self.step = check.writes[0]
+        self.target = self.step.term.place
         self.place = check.trace.line_testing(check.own_tests) or self.target
         queries = [step.term for step in check.queries]
         self.terms: Sequence[Term] = [*queries, *check.own_tests, *_argument_terms(queries)]
         self.signs: Sequence[str] = [term.name for term in check.lookups if term.name[:1].isalpha()][:1]
+        self.keys: Sequence[Term] = looked_up_keys(queries)
         self.is_sent = True
         self.clarity = check.clarity
         self._check = check
+        # Without a certain marker, any of the writes may be what saves the key.
+        has_marker = self.check().standing is Standing.HOLDS and not check.has_guessed_markers
+        self.compared_steps: Sequence[Step] = [*check.queries, *check.markers, *(check.writes if has_marker else ())]
 
     def check(self) -> EditOutcome:
         check = self._check

@@ -8,7 +8,7 @@ from functools import cached_property
 from archlint.source_code.readers.arguments import PassedValue, calls_reached, chain_end, values_reaching
 from archlint.source_code.readers.matching import TracePair, paired
 from archlint.source_code.readers.outcomes import EditOutcome, Extent, Happening, Standing
-from archlint.source_code.readers.sent_key import SentKey, is_empty, is_free_data, main_key
+from archlint.source_code.readers.sent_key import SentKey, is_empty, is_free_data, is_only_without, main_key
 from archlint.source_code.readers.stability import changing_terms, ingredients_of, is_record
 from archlint.source_code.tracing.calls import is_retry
 from archlint.source_code.tracing.conditions import Condition
@@ -91,7 +91,7 @@ class KeyReading(SentKey):
         """Return what the key is built from, in a form that a refactoring doesn't change."""
         keys = [tuple(_described(value, self.trace)) for _, value in self._cases]
         results = (frozenset(self._results_behind(condition)) for condition, _ in self._cases)
-        is_shared = any(SETUP in term.scopes for key in self._keys for term, _ in changing_terms(key, self.trace))
+        is_shared = any(SETUP in term.scopes for key in self.keys for term, _ in changing_terms(key, self.trace))
         is_plain = len(set(keys)) == 1 and all(term.kind != "choice" for term in self.terms)
         return keys[0] if is_plain else frozenset(zip(keys, results, strict=True)), is_shared
 
@@ -104,14 +104,14 @@ class KeyReading(SentKey):
 
     def compare(self, head: CodeTrace) -> EditOutcome:
         pair = paired(self.trace, head)
-        write = pair.replacement(self._write, lambda step: self._key_of(step, head) is not None)
+        write = pair.replacement(self.step, lambda step: self._key_of(step, head) is not None)
         if write is None:
             return EditOutcome(Standing.UNKNOWN, Happening.CALL_GONE, terms=[step.term for step in pair.added])
-        return pair.compare_calls(self._write, write, lambda step: self._compare_write(step, pair))
+        return pair.compare_calls(self.step, write, lambda step: self._compare_write(step, pair))
 
     def _key_of(self, write: Step, head: CodeTrace) -> KeyReading | None:
         """Return this key's counterpart on a write of the head."""
-        others = {passed.name for passed in values_reaching(self._write, self.trace)}
+        others = {passed.name for passed in values_reaching(self.step, self.trace)}
         for step in (write, chain_end(write, head)):
             values = values_reaching(step, head)
             keys = list(filter(self._is_namesake, values))
@@ -127,6 +127,8 @@ class KeyReading(SentKey):
     def _compare_write(self, write: Step, pair: TracePair) -> EditOutcome:
         new = self._key_of(write, pair.head)
         if new is None:
+            if self._is_call_for_null_key(write, pair):
+                return EditOutcome(Standing.HOLDS)
             return pair.without_value(write, self.signs, Happening.NO_KEY)
         if new._passed.name == self._passed.name and _payloads(new._passed) - _payloads(self._passed):
             return new._outcome(Standing.BROKEN, Happening.KEY_IN_PAYLOAD)
@@ -141,6 +143,12 @@ class KeyReading(SentKey):
             return new._outcome(Standing.UNKNOWN, Happening.KEY_MOVED)
         return new._outcome(Standing.HOLDS)
 
+    def _is_call_for_null_key(self, write: Step, pair: TracePair) -> bool:
+        """Return whether a write is the second one in `if key: send(key) else: send()`."""
+        calls = filter(None, (pair.successor(self.step), *pair.copies(self.step)))
+        readings = filter(None, (self._key_of(call, pair.head) for call in calls))
+        return is_only_without((key for reading in readings for key in reading.keys), write.condition, pair.head)
+
     def _new_fault(self, new: KeyReading) -> EditOutcome | None:
         for fault in new._faults:
             old = [other for other in self._faults if other.happening is fault.happening]
@@ -154,10 +162,10 @@ class KeyReading(SentKey):
 
     def _reassignments(self) -> int:
         """Return how many other values the key's variables get, if a retry may see them."""
-        if not any(map(is_retry, self._write.term.scopes)):
+        if not any(map(is_retry, self.step.term.scopes)):
             return 0
         variables = self.trace.variables
-        names = {name for key in self._keys for name, _ in variables.get(key, ())}
+        names = {name for key in self.keys for name, _ in variables.get(key, ())}
         others = (value for value in variables if value not in self.terms and value.kind != "collection")
         return sum(name in names for value in others for name, _ in variables[value])
 
@@ -172,7 +180,7 @@ class KeyReading(SentKey):
 
     def _is_sent_differently(self, new: KeyReading) -> bool:
         """Return whether the key has another name, or has moved between a request's options and its payload."""
-        if new._write.term is new.trace.result and len(new._passed.labels) == 1:
+        if new.step.term is new.trace.result and len(new._passed.labels) == 1:
             return False
         labels = {self._passed.labels[-1].lower(), new._passed.labels[-1].lower()}
         if new._passed.name != self._passed.name or (len(labels) > 1 and "-" in "".join(labels)):
@@ -183,7 +191,7 @@ class KeyReading(SentKey):
 
     def _neighbours(self, *, is_same_argument: bool = True) -> set[str]:
         """Return the names in the same argument of the write as the key, or those in its other arguments."""
-        arguments = self._write.term.arguments
+        arguments = self.step.term.arguments
         mappings = [arguments, *(argument.parts for argument in arguments if argument.kind == "collection")]
         if all(self._passed.holder not in items for items in mappings):
             return set()

@@ -25,6 +25,15 @@ MarkerFault = tuple[Standing, Happening, Sequence[Term]]
 
 
 def marker_faults(check: DuplicateCheck, pair: TracePair) -> Iterator[MarkerFault]:
+    """Yield what the head does to the marker. One that is only known by its verb is never certainly broken."""
+    for standing, happening, terms in _marker_faults(check, pair):
+        if check.has_guessed_markers and happening is not Happening.NO_CHECK:
+            yield Standing.UNKNOWN, Happening.MARKER, terms
+        else:
+            yield standing, happening, terms
+
+
+def _marker_faults(check: DuplicateCheck, pair: TracePair) -> Iterator[MarkerFault]:
     old_write = next(filter(pair.successor, check.writes), check.writes[0])
     write = pair.successor(old_write)
     yield from _lost_markers(check, pair, write)

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from functools import lru_cache
 from itertools import takewhile
 
+from archlint.source_code.budget import spend, trace_cache
 from archlint.source_code.readers.quantities import quantity_of
 from archlint.source_code.tracing.calls import is_building, is_computing, is_sending
 from archlint.source_code.tracing.terms import CALLS, NOTHING, SELF, SETUP, Term
@@ -34,7 +34,7 @@ def lookup_terms(test: Term, trace: CodeTrace) -> list[Term]:
     return list(test.walk(parts_of))
 
 
-@lru_cache(maxsize=8192)
+@trace_cache(8192)
 def meaning_of(term: Term) -> int:
     """Return a test's spelling, regardless of how numbers are written, cancellation tokens and the order of filters."""
     if term.kind != "input" and (quantity := quantity_of(term)):
@@ -97,7 +97,7 @@ def _options_of(call: Term) -> Iterator[Term]:
                 yield term
 
 
-@lru_cache(maxsize=8192)
+@trace_cache(8192)
 def may_write(step: Step) -> bool:
     """Return whether a step may have a lasting effect."""
     call = step.term
@@ -137,8 +137,12 @@ def store_of(term: Term) -> object:
     return tuple(names)
 
 
-def markers_of(lookups: Sequence[Term], trace: CodeTrace) -> list[Step]:
-    """Return the steps that write to what the lookups read: the same store, or the field that is tested."""
+def markers_of(lookups: Sequence[Term], trace: CodeTrace, *, may_guess: bool = True) -> list[Step]:
+    """Return the steps that write to what the lookups read: the same store, or the field that is tested.
+
+    Failing that, it may guess from a verb such as `mark`.
+    """
+    spend(len(trace.steps))
     queries = [term for term in lookups if term.kind in ("call", "index") and SETUP not in term.scopes]
     inner = {term.receiver for term in lookups if term.name != "count"}
     fields = [
@@ -157,7 +161,7 @@ def markers_of(lookups: Sequence[Term], trace: CodeTrace) -> list[Step]:
     ]
     by_name = [step for step in writes if any(topic <= words for topic in topics for words in _names_set_by(step))]
     in_store = [step for step in writes if _is_in_store(step, stores)]
-    return by_name or in_store or [step for step in writes if has_verb("marks", step.term.name)]
+    return by_name or in_store or [step for step in writes if may_guess and has_verb("marks", step.term.name)]
 
 
 def commits(step: Step, marker: Step) -> bool:

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence, Set
-from functools import cached_property, lru_cache
+from functools import cached_property
 from itertools import islice, product
 
 from archlint.records import replace
+from archlint.source_code.budget import spend, trace_cache
 from archlint.source_code.readers.outcomes import EditOutcome, Happening, Standing, worst_of
 from archlint.source_code.readers.quantities import quantity_of
 from archlint.source_code.tracing.calls import is_computing, is_sending
@@ -35,6 +36,7 @@ class TracePair:
         pairs = list(zip(old_steps, new_steps, strict=False))
         is_same = [step.term.spelling for step in old_steps] == [step.term.spelling for step in new_steps]
         if not is_same and len(pairs) <= _MAX_NAMESAKES:
+            spend(len(old_steps) * len(new_steps))
             pairs = sorted(product(old_steps, new_steps), key=lambda pair: -_similarity(*pair))
         unpaired = dict.fromkeys(new_steps)
         for old, new in pairs:
@@ -147,7 +149,7 @@ def _may_be_options(term: Term) -> bool:
     return term.receiver in (NOTHING, SELF) or has_word("options", term.name) or has_word("middleware", term.name)
 
 
-@lru_cache(maxsize=64)
+@trace_cache(64)
 def paired(base: CodeTrace, head: CodeTrace) -> TracePair:
     return TracePair(base, head)
 
@@ -177,6 +179,6 @@ def _similarity(old: Step, new: Step) -> float:
     return (old.owner.name == new.owner.name) + overlap_of(_names_in(old.term), _names_in(new.term))
 
 
-@lru_cache(maxsize=1024)
+@trace_cache(1024)
 def _names_in(term: Term) -> frozenset[str]:
     return frozenset(inner.name for inner in islice(term.walk(), _MAX_COMPARED_TERMS))

@@ -119,8 +119,10 @@ class NumberReading:
         self.signs: Sequence[str] = tuple(map(plain, reader.signs)) or (passed.name,)
         self.clarity = 1
         self.is_sent = is_sending(step.term)
+        self.keys: Sequence[Term] = ()
+        self.compared_steps: Sequence[Step] = [step]
         self._reader = reader
-        self._step = step
+        self.step = step
         self._passed = passed
         self._quantity = quantity
         self._conversion = reader.conversion(passed, trace) or reader.typical_conversion(passed, trace)
@@ -148,10 +150,10 @@ class NumberReading:
         return [passed for passed in namesakes if mine.is_positional and passed.position == mine.position] or namesakes
 
     def _values_in_base(self) -> list[Term]:
-        rivals = self._rivals(self._step, self.trace) or [self._passed]
+        rivals = self._rivals(self.step, self.trace) or [self._passed]
         namesakes = [passed for passed in rivals if passed.name == self._passed.name]
         return [
-            value for _, value in in_effect(self._at_same_position(namesakes) or [self._passed], self._step, self.trace)
+            value for _, value in in_effect(self._at_same_position(namesakes) or [self._passed], self.step, self.trace)
         ]
 
     def _rivals(self, step: Step, trace: CodeTrace) -> list[PassedValue]:
@@ -166,7 +168,7 @@ class NumberReading:
                 rivals.append(passed)
         rivals = [passed for passed in rivals if is_in_payload(passed) == is_in_payload(mine)]
         if not self.is_sent:  # a mapping of settings may have a `timeout` for each of several clients
-            siblings = {passed.labels for passed in values_reaching(self._step, self.trace)} - {mine.labels}
+            siblings = {passed.labels for passed in values_reaching(self.step, self.trace)} - {mine.labels}
             rivals = [passed for passed in rivals if passed.labels not in siblings]
             rivals = [passed for passed in rivals if passed.labels == mine.labels] or rivals
         # Of `timeout=Timeout(5)` keep the 5, and of `WithTimeout(ctx, 5)` too.
@@ -180,19 +182,19 @@ class NumberReading:
         ]
 
     def compare(self, head: CodeTrace) -> EditOutcome:
-        if any(step is self._step for step, _ in bounds_in(self.trace)):
+        if any(step is self.step for step, _ in bounds_in(self.trace)):
             return self._compare_bound(head)
         pair = paired(self.trace, head)
-        step = pair.replacement(self._step, lambda new: bool(self._rivals(new, head)))
+        step = pair.replacement(self.step, lambda new: bool(self._rivals(new, head)))
         if step is None:  # a wrapper is gone, but what it limited may remain
             inner = (other for other in self.trace.steps if self._wraps(other))
             step = next(filter(None, map(pair.successor, inner)), None)
         if step is None:
             return EditOutcome(Standing.UNKNOWN, Happening.CALL_GONE, terms=[new.term for new in pair.added])
-        return pair.compare_calls(self._step, step, lambda new: self._compare_step(new, pair))
+        return pair.compare_calls(self.step, step, lambda new: self._compare_step(new, pair))
 
     def _wraps(self, other: Step) -> bool:
-        wrapper = self._step.term
+        wrapper = self.step.term
         is_given = is_named("takes a timeout", wrapper.name) and other.term in wrapper.arguments[:1]
         return (is_given and not quantity_of(other.term)) or wrapper in other.term.scopes
 
@@ -201,14 +203,14 @@ class NumberReading:
         new = [passed for _, passed in bounds_in(head) if passed.labels == self._passed.labels]
         if len(old) != len(new):
             return EditOutcome(Standing.UNKNOWN, Happening.NUMBER_MOVED)
-        passed = new[old.index(self._step)]
+        passed = new[old.index(self.step)]
         return self._compare_value(passed.value, passed, head)
 
     def _compare_step(self, step: Step, pair: TracePair) -> EditOutcome:
         head = pair.head
         if not self._rivals(step, head):
             step = chain_end(step, head)
-        other_names = {passed.name for passed in self._rivals(self._step, self.trace)} - {self._passed.name}
+        other_names = {passed.name for passed in self._rivals(self.step, self.trace)} - {self._passed.name}
         rivals = self._rivals(step, head)
         rivals = [passed for passed in rivals if passed.name not in other_names] or rivals
         if not self.is_sent and running_races(self.trace) != running_races(head):
@@ -235,7 +237,7 @@ class NumberReading:
         return any(quantity_of(argument) == self._quantity for call in setters for argument in call.arguments)
 
     def _without_number(self, step: Step, pair: TracePair) -> EditOutcome:
-        old_names = {passed.name for passed in values_reaching(self._step, self.trace)}
+        old_names = {passed.name for passed in values_reaching(self.step, self.trace)}
         waiting = (new for new in pair.added if step.term in new.term.walk())  # as `future.get(5, SECONDS)` is
         for passed in (passed for new in (step, *waiting) for passed in values_reaching(new, pair.head)):
             is_elsewhere = is_in_payload(passed) or part_bounded(passed) or is_operand(passed, pair.head)
@@ -251,7 +253,7 @@ class NumberReading:
         others = {value.spelling for value in self._values_in_base() if value.spelling != mine.value.spelling}
         values = [value for value in values if value.spelling not in others] or [namesakes[0].value]
         if is_attribute(mine, self.trace):  # it may not override a new argument of the constructor
-            old = {passed.value.spelling for passed in self._rivals(self._step, self.trace)}
+            old = {passed.value.spelling for passed in self._rivals(self.step, self.trace)}
             for new in namesakes:
                 if new.value.spelling not in old and new.value not in values:
                     return EditOutcome(

@@ -10,7 +10,7 @@ from archlint.records import dataclass
 
 if TYPE_CHECKING:
     from archlint.source_code.tracing.terms import CodeLine, Term
-    from archlint.source_code.tracing.trace import CodeTrace
+    from archlint.source_code.tracing.trace import CodeTrace, Step
 
 
 class Standing(IntEnum):
@@ -33,6 +33,7 @@ class Happening(StrEnum):
     KEY_IN_PAYLOAD = "the key is now sent as data, where it has no effect"
     KEY_INPUTS = "the key is now built differently"
     KEY_MOVED = "the key is now sent in another way"
+    KEY_USE = "another statement that uses the key changed"
     OTHER_NUMBER = "the number is now different"
     NO_NUMBER = "the setting is gone or disabled"
     NUMBER_UNKNOWN = "the number now depends on something that archlint can't evaluate"
@@ -49,7 +50,6 @@ class Happening(StrEnum):
     NEW_CALL = "a similar call was added without it"
     CALL_GONE = "the call that it applies to is gone"
     UNRESOLVED = "it may have moved into code that archlint can't follow"
-    UNPARSED = "the code has a syntax error, or is too complex to follow"
     OVERRIDDEN = "other code that may affect it changed"
     AMBIGUOUS = "the citation fits several places, and one of them changed"
 
@@ -95,6 +95,12 @@ class CodeReading(Protocol):
     """How clearly it is this kind of value. That only ranks the candidates of one reader."""
     is_sent: bool
     """Whether it is known to reach a call, unlike a setting that a framework reads."""
+    step: Step
+    """The call at `target`."""
+    keys: Sequence[Term]
+    """The key that is sent or looked up, on each path. A number has none."""
+    compared_steps: Sequence[Step]
+    """The steps whose edits `compare` explains."""
     signs: Sequence[str]
     """Parts of the names that code would have if the value moved there."""
 

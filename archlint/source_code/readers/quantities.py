@@ -6,9 +6,9 @@ import math
 import operator
 import re
 from collections.abc import Callable, Sequence
-from functools import lru_cache
 
 from archlint.records import dataclass, replace
+from archlint.source_code.budget import trace_cache
 from archlint.source_code.tracing.calls import is_call_named
 from archlint.source_code.tracing.terms import CALLS, Term
 from archlint.source_code.vocabulary import has_word, time_units, words_in
@@ -34,7 +34,7 @@ class CodeQuantity:
     is_default: bool = False
 
 
-@lru_cache(maxsize=4096)
+@trace_cache(4096)
 def quantity_of(term: Term) -> CodeQuantity | None:
     """Return the term's value, or None if it isn't a known number."""
     if term.kind in ("number", "text"):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 
 from archlint.source_code.readers.arguments import PassedValue, in_effect, values_reaching
@@ -25,15 +25,21 @@ class SentKey:
         self.signs: Sequence[str] = ("idempoten",) if passed.is_positional else ("idempoten", passed.name)
         self.clarity = 1
         self.is_sent = write.term.kind == "call" and not is_building(write.term)
-        self._write = write
+        self.step = write
         self._passed = passed
         self._retries = frozenset(filter(is_retry, write.term.scopes))
         namesakes = [other for other in values_reaching(write, trace) if self._is_namesake(other)]
-        self._cases = [
+        cases = [
             case for condition, value in in_effect(namesakes, write, trace) for case in self._split(condition, value)
         ]
-        self._keys = [value for _, value in self._cases if not is_empty(value)]
-        self.terms: Sequence[Term] = [term for key in self._keys for term in ingredients_of(key, trace)]
+        self.keys: Sequence[Term] = [value for _, value in cases if not is_empty(value)]
+        self._cases = [
+            (condition, value)
+            for condition, value in cases
+            if not is_empty(value) or not is_only_without(self.keys, condition, trace)
+        ]
+        self.compared_steps: Sequence[Step] = [write, *(step for step in trace.steps if step.term is passed.holder)]
+        self.terms: Sequence[Term] = [term for key in self.keys for term in ingredients_of(key, trace)]
 
     def _is_namesake(self, other: PassedValue) -> bool:
         passed = self._passed
@@ -59,20 +65,20 @@ class SentKey:
     @cached_property
     def _deciding_tests(self) -> list[Term]:
         """Return the tests that decide which key the write gets."""
-        conditions = [self.trace.conditions.given(condition, self._write.condition) for condition, _ in self._cases]
+        conditions = [self.trace.conditions.given(condition, self.step.condition) for condition, _ in self._cases]
         conditions += (term.condition for term in self.terms if term.kind == "choice")
         return [test for condition in conditions for test in self.trace.tests_in(condition)]
 
     @property
     def _has_gap(self) -> bool:
-        return len(self._keys) < len(self._cases)
+        return len(self.keys) < len(self._cases)
 
     @cached_property
     def _faults(self) -> list[EditOutcome]:
         """Return each way in which the key is missing or unstable, the worst first."""
-        if not self._keys:
+        if not self.keys:
             return [self._outcome(Standing.BROKEN, Happening.NO_KEY)]
-        keys = *self._keys, *self._later_keys()
+        keys = *self.keys, *self._later_keys()
         faults = [self._instability(*found) for key in keys for found in changing_terms(key, self.trace)]
         if self._has_gap:
             # `if key: send(key)` only omits a key that the caller didn't have.
@@ -83,16 +89,16 @@ class SentKey:
 
     def _tests_presence(self, test: Term) -> bool:
         """Return whether a test only asks if one of the key's alternatives exists."""
-        alternatives = (*self._keys, *(part for term in self.terms if term.kind == "choice" for part in term.parts))
+        alternatives = (*self.keys, *(part for term in self.terms if term.kind == "choice" for part in term.parts))
         return any(term.identity == test.identity for key in alternatives for term in key.chain())
 
     def _later_keys(self) -> Iterator[Term]:
         """Yield what the retry sets the key to after the write, for the next attempt."""
         if not self._retries:
             return
-        objects = (term for term in self._write.term.walk() if self._retries.isdisjoint(term.scopes))
+        objects = (term for term in self.step.term.walk() if self._retries.isdisjoint(term.scopes))
         for change in (step for term in objects for step in self.trace.changes.get(term.identity, ())):
-            if change.order > self._write.order and not self._retries.isdisjoint(change.term.scopes):
+            if change.order > self.step.order and not self._retries.isdisjoint(change.term.scopes):
                 values = values_reaching(change, self.trace)
                 yield from (new.value for new in values if new.holder is change.term and self._is_namesake(new))
 
@@ -107,7 +113,7 @@ class SentKey:
     def _client_retries(self) -> bool:
         """Return whether the client resends the request itself, so that the key is computed only once."""
         modules = {definition.module for definition in self.trace.followed}
-        is_in_chain = any(has_word("retry", term.name) for term in self._write.term.chain())
+        is_in_chain = any(has_word("retry", term.name) for term in self.step.term.chain())
         return is_in_chain or any(has_part("client retry", module.text) for module in modules)
 
     def _is_memoised(self, generated: Term) -> bool:
@@ -125,12 +131,7 @@ class SentKey:
         def certain_parts(term: Term) -> Sequence[Term]:
             return () if term.kind == "choice" else term.parts
 
-        return is_fallback and not all(generated in key.walk(certain_parts) for key in self._keys)
-
-    @property
-    def values(self) -> Sequence[Term]:
-        """Return what the key is on each path that sends one."""
-        return self._keys
+        return is_fallback and not all(generated in key.walk(certain_parts) for key in self.keys)
 
     def renewed_in(self, retry: Term | None, counters: Sequence[str]) -> CodeLine | None:
         """Return the line that certainly gives the key a new value in each attempt, or None.
@@ -143,7 +144,7 @@ class SentKey:
             return next((term.place for term in terms if not self._outlives(term, retry)), None)
 
         # If one path has a stable key, the callers may always take that one.
-        renewals = list(map(renewal_of, self._keys))
+        renewals = list(map(renewal_of, self.keys))
         if renewals and all(renewals):
             return renewals[0]
         return next(filter(None, map(renewal_of, self._later_keys())), None)
@@ -157,14 +158,21 @@ class SentKey:
         for fault in self._faults:
             if fault.extent is Extent.ALL:
                 # Without a retry in sight, the client may be what retries. A gap may be a path that needs no key.
-                is_certain = not self._keys or (self._retries and fault.happening is not Happening.KEY_ON_SOME_PATHS)
+                is_certain = not self.keys or (self._retries and fault.happening is not Happening.KEY_ON_SOME_PATHS)
                 return fault if is_certain else self._outcome(Standing.UNKNOWN, fault.happening)
-        generated = {term for key in self._keys for term, _ in changing_terms(key, self.trace)}
+        generated = {term for key in self.keys for term, _ in changing_terms(key, self.trace)}
         calls = (term for term in self.terms if term.kind == "call" and term not in generated)
         is_unresolved = bool(self._passed.detours) or any(not is_computing(call) for call in calls)
-        is_constant = all(key.kind in LITERALS for key in self._keys)
+        is_constant = all(key.kind in LITERALS for key in self.keys)
         is_known = self.is_sent and not is_unresolved and not is_constant
         return self._outcome(Standing.HOLDS if is_known else Standing.UNKNOWN)
+
+
+def is_only_without(keys: Iterable[Term], condition: Condition, trace: CodeTrace) -> bool:
+    """Return whether a path needs a key to be null that each caller has to pass, as the `else` of `if key` does."""
+    passed = (key for key in keys if key in trace.arguments and not (key.kind == "input" and key.parts))
+    tests = {test.identity for test in trace.tests_in(condition)}
+    return any(key.identity in tests and trace.conditions.implies(condition, -trace.truth(key)) for key in passed)
 
 
 def main_key(keys: Sequence[PassedValue]) -> PassedValue:

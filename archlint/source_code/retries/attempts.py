@@ -11,13 +11,14 @@ from archlint.source_code.retries.application import ApplicationCode
 from archlint.source_code.retries.signs import has_retry_loop
 from archlint.source_code.syntax.codebase import NameUse
 from archlint.source_code.syntax.modules import CodeDefinition
-from archlint.source_code.syntax.nodes import EMPTY, SyntaxNode
+from archlint.source_code.syntax.nodes import EMPTY, SyntaxNode, UnverifiableError
 from archlint.source_code.tracing.conditions import ALWAYS, Condition
 from archlint.source_code.tracing.terms import NOTHING, Term
 from archlint.source_code.tracing.tracer import Closure, Tracer
 from archlint.source_code.vocabulary import has_verb, has_word, is_named
 
 _MAX_DETOURS = 2
+_JUMPS = frozenset({"return", "break", "continue", "next", "throw", "raise", "goto"})
 _CAUGHT = Term("name", "error")
 
 
@@ -94,6 +95,12 @@ class AttemptTracer(Tracer):
         self.memory.path = path
         del self.trace.steps[steps:]
         del self.throws[throws:]
+
+    def _visit_unparsed(self, node: SyntaxNode) -> Term:
+        # A finding blocks, so the statement must be unable to add a key, save a marker or end the retry.
+        if any(word.name in _JUMPS or word.name in self.frame.variables for word in node.children):
+            raise UnverifiableError(self.place(node))
+        return super()._visit_unparsed(node)
 
     # Errors
 

@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterator
 
 from archlint.knowledge.retries import PaymentProvider
 from archlint.records import dataclass
+from archlint.source_code.budget import RunBudget
 from archlint.source_code.retries.application import ApplicationCode
 from archlint.source_code.retries.attempts import AttemptTracer
 from archlint.source_code.retries.callers import CallerSearch, CallRoute, may_repeat
@@ -60,7 +61,7 @@ class RetriedWrite:
 
 @dataclass(frozen=True, slots=True)
 class RetriedWrites:
-    """The `writes` that were found, and the definitions that have a syntax error or are too complex to follow."""
+    """The `writes` that were found, and the definitions that can't be parsed or are too complex to follow."""
 
     writes: tuple[RetriedWrite, ...]
     unfollowed: tuple[CodeLine, ...]
@@ -85,6 +86,7 @@ class _WriteSearch:
 
     def __init__(self, code: ApplicationCode) -> None:
         self._code = code
+        self._budget = RunBudget()
         self._found: dict[tuple[CodeLine, CodeLine, str], RetriedWrite] = {}
         self._traced: set[tuple[CodeDefinition, frozenset[str]]] = set()
         self._exposed: set[CodeDefinition] = set()
@@ -113,11 +115,12 @@ class _WriteSearch:
 
     def _trace(self, route: CallRoute) -> None:
         try:
-            tracer = follow_definition(route.entry, self._code, _deciding_terms, route.files, route.names)
-            for write in _retried_in(tracer):
-                self._found.setdefault((write.place, write.retried_at, write.queue and write.unit), write)
-            if is_exposed(tracer):
-                self._exposed.add(route.entry)
+            with self._budget.for_one_citation():
+                tracer = follow_definition(route.entry, self._code, _deciding_terms, route.files, route.names)
+                for write in _retried_in(tracer):
+                    self._found.setdefault((write.place, write.retried_at, write.queue and write.unit), write)
+                if is_exposed(tracer):
+                    self._exposed.add(route.entry)
         except UNVERIFIABLE:
             self._unfollowed.add(route.entry)
 

@@ -19,6 +19,7 @@ class FileNeighbours:
         for path in filter(is_source_code, paths):
             self._paths_by_name.setdefault(_plain_name(import_name(path)), []).append(path)
         self.used_by = cache(self._find_used)
+        self._implementations = cache(lambda path: tuple(self._find_implementations(path)))
         self._may_write = cache(lambda path: may_write(read(path)))
 
     def writes_near(self, path: str) -> set[str]:
@@ -57,7 +58,7 @@ class FileNeighbours:
         ]
         return near or namesakes
 
-    def _implementations(self, path: str) -> Iterator[str]:
+    def _find_implementations(self, path: str) -> Iterator[str]:
         """Yield the files that may implement this file's interface: those named after it, or after a provider."""
         name = import_name(path)
         if any(f"{keyword} {name}" in self._read(path) for keyword in ("interface", "abstract class")):

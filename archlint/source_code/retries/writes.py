@@ -49,7 +49,7 @@ def writes_in(tracer: AttemptTracer) -> list[TracedWrite]:
 def is_exposed(tracer: AttemptTracer) -> bool:
     """Return whether a retry in a caller may duplicate a write. A key that no caller can renew rules that out."""
     trace = tracer.trace
-    keys_of_writes = (term for write in writes_in(tracer) if write.key for term in write.key.values)
+    keys_of_writes = (term for write in writes_in(tracer) if write.key for term in write.key.keys)
     if any(_may_be_renewed(key, trace) for key in keys_of_writes):
         return True
     has_key = has_sign("certain key", trace.entry.text)
@@ -125,7 +125,7 @@ def _payment_at(step: Step, provider: PaymentProvider, payment: PaymentMethod, t
         return None
     keys = [passed for passed in keys_reaching(step, trace) if passed.name == plain(provider.key)]
     key = SentKey(trace, step, main_key(keys)) if keys else None
-    if key and key.values:
+    if key and key.keys:
         return TracedWrite(step, key, provider, payment)
     return None if _may_hide_key(step, provider, trace) else TracedWrite(step, None, provider, payment)
 

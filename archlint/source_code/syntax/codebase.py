@@ -11,9 +11,11 @@ from archlint.knowledge.grammars import grammar_of
 from archlint.knowledge.languages import language_of
 from archlint.records import dataclass
 from archlint.source_code.syntax.modules import CodeDefinition, ParsedModule, parsed_module
+from archlint.source_code.syntax.path_aliases import CONFIG_NAMES, PathAliases, aliased_paths, aliases_in
 from archlint.source_code.vocabulary import words_in
 
 _INDEX_FILES = ("", "/index", "/__init__")
+_SCRIPT_SUFFIX = re.compile(r"\.[cm]?[jt]sx?$")
 _MAX_DROPPED_FOLDERS = 3
 """An import's path may start with an alias or a module name, such as `example.org/team/shop`."""
 _MAX_SEARCHED_FILES = 200
@@ -41,6 +43,7 @@ class Codebase:
         self.module = cache(self._parse)
         self.resolve = cache(self._resolve)
         self.paths_for = cache(self._find_paths)
+        self._aliases_for = cache(self._find_aliases)
 
     def _parse(self, path: str) -> ParsedModule | None:
         grammar = grammar_of(path)
@@ -106,7 +109,10 @@ class Codebase:
                 for folder in (*folders, posixpath.join(folders[0], "concerns"), "lib"):
                     yield from (posixpath.join(folder, stem) for stem in (name, "_".join(words_in(name))))
             return
-        path = re.sub(r"\.[cm]?[jt]s$", "", imported.path)
+        if "path-aliases" in module.grammar.traits:
+            aliased = aliased_paths(imported.path, self._aliases_for(module.path))
+            yield from (_SCRIPT_SUFFIX.sub("", path) for path in aliased)
+        path = _SCRIPT_SUFFIX.sub("", imported.path)
         steps = path.split("/")
         tails = ["/".join(steps[dropped:]) for dropped in range(min(len(steps), _MAX_DROPPED_FOLDERS) + 1)]
         if path.startswith("."):
@@ -118,6 +124,13 @@ class Codebase:
                     yield posixpath.join(folder, tail, imported.name)
                 if tail and "shared-folder" not in module.grammar.traits:
                     yield posixpath.join(folder, tail)
+
+    def _find_aliases(self, path: str) -> PathAliases:
+        for folder in folders_above(path):
+            for config in (posixpath.join(folder, name) for name in CONFIG_NAMES):
+                if config in self.list_folder(folder):
+                    return aliases_in(config, self.read)
+        return {}
 
     def _sources_in(self, folder: str, module: ParsedModule) -> Iterable[str]:
         paths = (path for path in self.list_folder(folder) if grammar_of(path) == module.grammar)

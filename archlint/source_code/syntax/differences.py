@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator
+from collections import Counter
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import cached_property
 
 from archlint.source_code.syntax.codebase import Codebase
@@ -31,7 +32,9 @@ class CodeDifference:
         for module in self._modules(code):
             other_module = other.module(module.path)
             known = {(found.owner, found.source) for found in other_module.definitions} if other_module else set()
-            yield from (found for found in module.definitions if (found.owner, found.source) not in known)
+            for found in module.definitions:
+                if (found.owner, found.source) not in known and not _is_only_formatted(found, other_module):
+                    yield found
 
     def _modules(self, code: Codebase, *more: str) -> list[ParsedModule]:
         return list(filter(None, map(code.module, sorted(self.paths.union(more)))))
@@ -72,3 +75,26 @@ class CodeDifference:
         """Return whether nothing changes in a definition, in what it uses, or in what uses it."""
         related = {"", home.name, *(user.name for user in self.users_of([home.name], home))}
         return self.is_local(home) and related.isdisjoint(self.affected_names(home))
+
+
+def _is_only_formatted(definition: CodeDefinition, other: ParsedModule | None) -> bool:
+    namesakes = other.by_name.get(definition.name, ()) if other else ()
+    return any(found.owner == definition.owner and found.tokens == definition.tokens for found in namesakes)
+
+
+def keeps_statements(old: ParsedModule, lines: Sequence[int], new: ParsedModule) -> bool:
+    """Return whether each statement on these lines is still in its definition, and at most formatted differently."""
+    homes = list(old.definitions_at(range(lines[0], lines[-1] + 1))) if lines else []
+    for home in homes:
+        before = _statements_of_namesakes(home, old)
+        after = _statements_of_namesakes(home, new)
+        own_lines = [line for line in lines if line in home.lines]
+        if any(after[statement] < before[statement] for statement in home.statements(own_lines)):
+            return False
+    # A line outside any definition, such as an import or a class's head, isn't compared.
+    return bool(homes) and all(any(line in home.lines for home in homes) for line in lines)
+
+
+def _statements_of_namesakes(definition: CodeDefinition, module: ParsedModule) -> Counter[tuple[str, ...]]:
+    namesakes = (found for found in module.by_name.get(definition.name, ()) if found.owner == definition.owner)
+    return Counter(statement for found in namesakes for statement in found.statements())

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.source_code.syntax.nodes import EMPTY, YIELD, SyntaxNode, UnverifiableError
+from archlint.source_code.syntax.nodes import EMPTY, YIELD, SyntaxNode
 from archlint.source_code.vocabulary import is_named
 
 if TYPE_CHECKING:
@@ -25,6 +25,7 @@ _OPERATORS = {
 }
 _EXITS = ("return", "throw", "break", "continue", "retry")
 _CONTAINERS = ("block", "collection", "spread", "await")
+_WITH_STATEMENTS = ("block", "case", "try")
 
 
 def text_of(raw: Node | None) -> str:
@@ -43,6 +44,28 @@ def last_name(raw: Node | None) -> str:
     """Return a name without its qualifiers and type arguments."""
     names = re.findall(r"\w+[?!]?", re.split(r"[<\[]", text_of(raw))[0])
     return str(names[-1]) if names else ""
+
+
+def error_lines(raw: Node) -> list[int]:
+    """Return the line of each place in a node that the grammar rejects."""
+    lines = []
+    pending = [raw] if raw.has_error else []
+    while pending:
+        node = pending.pop()
+        inner = [child for child in node.children if child.has_error]
+        pending += inner
+        if node.is_error or not inner:
+            lines.append(node.start_point[0])
+    return sorted(lines)
+
+
+def _unparsed(raw: Node) -> SyntaxNode:
+    text = text_of(raw)
+    lines = enumerate(text.split("\n"), raw.start_point[0])
+    words = (SyntaxNode("name", word, (), number) for number, line in lines for word in re.findall(r"\w+", line))
+    return SyntaxNode(
+        "unparsed", "".join(text.split()), tuple(words), min(error_lines(raw), default=raw.start_point[0])
+    )
 
 
 def _node(kind: str, raw: Node, children: Iterable[SyntaxNode] = (), name: str = "") -> SyntaxNode:
@@ -64,10 +87,22 @@ class Lowering:
         """Return a node's children, without punctuation, comments and types."""
         return [child for child in raw.named_children if self._roles.get(child.type) != "skip"] if raw else []
 
+    def is_rejected(self, raw: Node) -> bool:
+        """Return whether a node has a syntax error of its own, and not only in a type or in a statement inside it."""
+        if not raw.has_error or self.role(raw) in ("skip", "class"):
+            return False
+        inner = [child for child in raw.children if child.has_error]
+        if raw.is_error or not inner or any(child.is_missing for child in inner):
+            return True
+        return self.role(raw) not in _WITH_STATEMENTS and any(map(self.is_rejected, inner))
+
     def lower(self, raw: Node | None) -> SyntaxNode:
         role = self.role(raw) if raw else "skip"
         if raw is None or role in ("skip", "import", "class"):
             return EMPTY
+        # The build decides which code a directive such as `#if` keeps.
+        if role == "directive" or (raw.has_error and self.is_rejected(raw)):
+            return _node("exit", raw, [_unparsed(raw)], role) if role in _EXITS else _unparsed(raw)
         if role in _EXITS:
             return _node("exit", raw, self._children(raw)[:1] or [EMPTY], role)
         if role in _CONTAINERS:
@@ -335,9 +370,6 @@ class Lowering:
     def _after_initializer(self, raw: Node, statement: SyntaxNode) -> SyntaxNode:
         initializer = self._field(raw, "initializer", "init", "initialize")
         return statement if initializer is EMPTY else _node("block", raw, [initializer, statement])
-
-    def _lower_directive(self, _: Node) -> SyntaxNode:
-        raise UnverifiableError  # the build decides which code an `#if` keeps
 
     def _lower_value_first_if(self, raw: Node) -> SyntaxNode:
         then, condition, otherwise = self._children(raw)

@@ -3,16 +3,18 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from functools import cache, cached_property, lru_cache
 
 from tree_sitter import Node
 
 from archlint.knowledge.grammars import Grammar, roles_of
 from archlint.records import NamedTuple
-from archlint.source_code.syntax.lowering import Lowering, field_of, last_name, text_of
+from archlint.source_code.budget import spend
+from archlint.source_code.syntax.lowering import Lowering, error_lines, field_of, last_name, text_of
 from archlint.source_code.syntax.nodes import SyntaxNode, UnverifiableError
 from archlint.source_code.syntax.parsing import parse
+from archlint.source_code.syntax.tokens import raw_statements, statements_on, tokens_of
 from archlint.source_code.vocabulary import is_named, plain
 
 _REQUIRE = re.compile(r"""([^=]*)=\s*require\(["']([^"']+)["']\)$""")
@@ -23,6 +25,7 @@ _MIXIN = re.compile(r"(?:include|extend|prepend|use)\s+([A-Z].*)")
 _HERITAGE = re.compile("super|base|heritage|interface_clause|^argument")
 _CLASS_NAME = re.compile(r"(?:::)?\b[A-Z](?:\w|::|\\)*")
 _REMEMBERED_FILES = 64
+_CHARACTERS_PER_STEP = 20
 _MAX_DEPTH = 50
 """A block or class that is nested deeper counts as one statement."""
 
@@ -102,15 +105,33 @@ class CodeDefinition:
     def words(self) -> frozenset[str]:
         return frozenset(re.findall(r"\w+", self.source))
 
+    @cached_property
+    def tokens(self) -> tuple[str, ...]:
+        """Return its code and its decorators, regardless of formatting and comments."""
+        decorators = self.module.lowering.decorators(self._raw) if self.is_function else []
+        return tokens_of((self._raw, *decorators), self.module.lowering)
+
+    def statements(self, lines: Sequence[int] | None = None) -> list[tuple[str, ...]]:
+        """Return the tokens of all its statements, or of the smallest that have these lines."""
+        statements = list(raw_statements(self._raw, self.module.lowering))
+        if lines is not None:
+            statements = [raw for line in lines for raw in statements_on(line, statements)]
+        return [self.tokens if raw == self._raw else tokens_of([raw], self.module.lowering) for raw in statements]
+
     def mentions(self, name: str) -> bool:
         word = name.rstrip("?!")
         return word in self.source and word in self.words
 
     @cached_property
+    def is_rejected(self) -> bool:
+        """Return whether the grammar rejects more of it than single statements in its body."""
+        return self._raw.has_error and self.module.lowering.is_rejected(self._raw)
+
+    @cached_property
     def node(self) -> SyntaxNode:
-        """Return its tree. Raises UnverifiableError for a syntax error."""
-        if self._raw.has_error:
-            raise UnverifiableError
+        """Return its tree. Raises UnverifiableError if it `is_rejected`."""
+        if self.is_rejected:
+            raise UnverifiableError((self.module.path, error_lines(self._raw)[0]))
         node = self.module.lowering.lower(self._raw)
         return node.children[1] if self.is_function and node.kind != "function" else node
 
@@ -126,8 +147,9 @@ class ParsedModule:
         self.imports: dict[str, ImportedName] = {}
         self.classes: dict[str, DeclaredClass] = {}
         self._roles = roles_of(grammar)
+        spend(len(text) // _CHARACTERS_PER_STEP)
         self.root = parse(path, f"{text}\n".encode(errors="replace"), grammar)
-        self.has_error = self.root.has_error
+        self.error_lines = error_lines(self.root)
         self.definitions = list(self._definitions_in(self.root, ""))
         self.mentioning = cache(self._find_mentions)
         self.by_name: dict[str, list[CodeDefinition]] = {}

@@ -8,7 +8,16 @@ from archlint.records import dataclass
 
 
 class UnverifiableError(Exception):
-    """The code has a syntax error, or takes too many steps to follow."""
+    """The grammar rejects the code at `unparsed`, a path and a line. If that is None, it takes too many steps."""
+
+    def __init__(self, unparsed: tuple[str, int] | None = None, *, is_run_exhausted: bool = False) -> None:
+        super().__init__(unparsed)
+        self.unparsed = unparsed
+        self.is_run_exhausted = is_run_exhausted
+
+
+class OutOfStepsError(Exception):
+    """Unwinds to the limit in `budget.py` that is reached, which raises UnverifiableError."""
 
 
 UNVERIFIABLE = (UnverifiableError, RecursionError)
@@ -36,6 +45,7 @@ class SyntaxNode:
     try                                        body, finally, catches...
     catch                         error types  body, filter if any
     exit                          its role     value
+    unparsed                      its text     its words, as names. `line` is where the grammar rejects it
 
     `template`, `collection`, `spread`, `await`, `block`, `switch` and `opaque` only have children.
     """

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from functools import cache
 
-from archlint.source_code.syntax.nodes import UnverifiableError
+from archlint.source_code.budget import spend
 
 Condition = int
 """`-condition` is its negation."""
 ALWAYS = 1
 NEVER = -1
-_MAX_STEPS = 100_000
+_ITEMS_PER_STEP = 4
 
 
 class Conditions:
@@ -34,7 +34,7 @@ class Conditions:
         if second == ALWAYS:
             return first
         if (first, second) not in self._conjunctions:
-            self._spend_step()
+            spend(1)
             test = max(self._decisions[first][0], self._decisions[second][0])
             outcomes = map(self.both, self._outcomes(first, test), self._outcomes(second, test))
             self._conjunctions[first, second] = self._decision(test, *outcomes)
@@ -49,15 +49,11 @@ class Conditions:
         if first in (ALWAYS, -second) or second == NEVER:
             return False
         if (first, second) not in self._implications:
-            self._spend_step()
+            spend(1)
             test = max(self._decisions[first][0], self._decisions[second][0])
             outcomes = map(self.implies, self._outcomes(first, test), self._outcomes(second, test))
             self._implications[first, second] = all(outcomes)
         return self._implications[first, second]
-
-    def _spend_step(self) -> None:
-        if len(self._conjunctions) + len(self._implications) > _MAX_STEPS:
-            raise UnverifiableError
 
     def given(self, condition: Condition, known: Condition) -> Condition:
         """Return a simpler condition that is equivalent wherever `known` is true (Coudert and Madre's `restrict`)."""
@@ -68,6 +64,7 @@ class Conditions:
                 return formula
             if abs(formula) == abs(care):
                 return formula // care
+            spend(1)
             test, if_true, if_false = self._decisions[formula]
             if self._decisions[care][0] > test:
                 return restrict(formula, self.either(*self._decisions[care][1:]))
@@ -78,7 +75,9 @@ class Conditions:
                 return restrict(if_true, care_if_true)
             return self._decision(test, restrict(if_true, care_if_true), restrict(if_false, care_if_false))
 
-        return restrict(condition, known)
+        simpler = restrict(condition, known)
+        restrict.cache_clear()  # it refers to itself, and commands run without the collector
+        return simpler
 
     def possible_rows(self, condition: Condition, columns: Mapping[int, int], width: int) -> frozenset[int]:
         """Return the rows of a truth table in which the condition can be true, whatever the other tests say.
@@ -88,6 +87,7 @@ class Conditions:
 
         @cache
         def rows(formula: Condition) -> frozenset[int]:
+            spend(1 + 2**width // _ITEMS_PER_STEP)
             if self.tests_in(formula).isdisjoint(columns):
                 return frozenset(() if formula == NEVER else range(2**width))
             test, if_true, if_false = self._decisions[formula]
@@ -96,13 +96,17 @@ class Conditions:
             bit = 1 << columns[test]
             return frozenset(row for row in range(2**width) if row in rows(if_true if row & bit else if_false))
 
-        return rows(condition)
+        possible = rows(condition)
+        rows.cache_clear()
+        return possible
 
     def _find_tests(self, condition: Condition) -> frozenset[int]:
         if abs(condition) == ALWAYS:
             return frozenset()
         test, if_true, if_false = self._decisions[condition]
-        return self.tests_in(abs(if_true)) | self.tests_in(abs(if_false)) | {test}
+        tests = self.tests_in(abs(if_true)) | self.tests_in(abs(if_false)) | {test}
+        spend(1 + len(tests) // _ITEMS_PER_STEP)
+        return tests
 
     def _outcomes(self, condition: Condition, test: int) -> tuple[Condition, Condition]:
         first_test, if_true, if_false = self._decisions[condition]

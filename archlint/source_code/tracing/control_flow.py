@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 
+from archlint.source_code.budget import spend
 from archlint.source_code.syntax.modules import CodeDefinition
-from archlint.source_code.syntax.nodes import EMPTY, SyntaxNode, UnverifiableError
+from archlint.source_code.syntax.nodes import EMPTY, SyntaxNode
 from archlint.source_code.tracing.conditions import NEVER, Condition
 from archlint.source_code.tracing.memory import CallFrame, TraceMemory, Writes
 from archlint.source_code.tracing.terms import NOTHING, NULL, CodeLine, Term
 from archlint.source_code.tracing.trace import Branch, CodeTrace
 from archlint.source_code.vocabulary import has_word
 
-MAX_STEPS = 20_000
-"""Nodes that one trace may visit. A long function with its helpers takes a few thousand."""
+_STEPS_PER_NODE = 5
 
 
 class ControlFlow:
@@ -28,12 +28,9 @@ class ControlFlow:
         self.calls: list[CodeLine] = []
         self._conditions = self.trace.conditions
         self._thrown: Writes = []
-        self._steps = 0
 
     def visit(self, node: SyntaxNode) -> Term:
-        self._steps += 1
-        if self._steps > MAX_STEPS:
-            raise UnverifiableError
+        spend(_STEPS_PER_NODE)
         value: Term = getattr(self, f"_visit_{node.kind}", self._visit_other)(node)
         return value
 
@@ -62,6 +59,10 @@ class ControlFlow:
         if all(child.kind != "declare" for child in node.children):
             self.trace.indirections += any(child.kind == "call" for child in node.walk())
         return self._visit_other(node)
+
+    def _visit_unparsed(self, node: SyntaxNode) -> Term:
+        self.trace.unparsed[self.place(node)] = node
+        return self.term("opaque", node, name=node.name)
 
     def _visit_empty(self, _: SyntaxNode) -> Term:
         return NOTHING

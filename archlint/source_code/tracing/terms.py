@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from functools import lru_cache
 
+from archlint.source_code.budget import spend
 from archlint.source_code.tracing.conditions import ALWAYS, Condition
 from archlint.source_code.vocabulary import plain, words_in
 
@@ -13,6 +14,7 @@ CodeLine = tuple[str, int]
 NOWHERE: CodeLine = ("", 0)
 LITERALS = ("number", "text", "constant")
 CALLS = ("call", "new")
+_TERMS_PER_STEP = 4
 _WITH_RECEIVER = (*CALLS, "member", "index")
 _VERBATIM = (*LITERALS, "operation", "opaque")
 _UNIQUE = (*CALLS, "collection", "function", "carried", "raises", "loop", "item")
@@ -91,6 +93,7 @@ class Term:
                 seen.add(term)
                 yield term
                 pending += reversed(tuple(parts_of(term)))
+        spend(len(seen) // _TERMS_PER_STEP)
 
 
 @lru_cache(maxsize=8192)

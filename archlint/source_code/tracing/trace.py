@@ -9,6 +9,7 @@ from functools import cache, cached_property, reduce
 from archlint.records import dataclass
 from archlint.source_code.syntax.codebase import NameUse
 from archlint.source_code.syntax.modules import CodeDefinition
+from archlint.source_code.syntax.nodes import SyntaxNode
 from archlint.source_code.tracing.calls import is_call_named
 from archlint.source_code.tracing.conditions import ALWAYS, NEVER, Condition, Conditions
 from archlint.source_code.tracing.simplifying import operands_of
@@ -64,6 +65,10 @@ class CodeTrace:
         self.parameters: list[str] = []
         self.followed: set[CodeDefinition] = {entry}
         self.skipped: set[str] = set()
+        self.unparsed: dict[CodeLine, SyntaxNode] = {}
+        """The statements that the grammar rejects, and that the trace therefore leaves out."""
+        self.arguments: set[Term] = set()
+        """What is passed to the followed functions."""
         self.awaited: set[Term] = set()
         self.unresolved: dict[Term, NameUse] = {}
         self.changes: dict[object, list[Step]] = defaultdict(list)

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 
 from archlint.records import dataclass
+from archlint.source_code.budget import TRACE_STEPS, limited_to
 from archlint.source_code.syntax.codebase import Codebase, NameUse
 from archlint.source_code.syntax.modules import CodeDefinition, ParsedModule
 from archlint.source_code.syntax.nodes import EMPTY, YIELD, SyntaxNode, UnverifiableError
@@ -65,6 +66,10 @@ class Tracer(ControlFlow):
         self._constructed: set[Term] = set()
 
     def run(self, base_parameters: Sequence[str]) -> CodeTrace:
+        with limited_to(TRACE_STEPS):
+            return self._follow_entry(base_parameters)
+
+    def _follow_entry(self, base_parameters: Sequence[str]) -> CodeTrace:
         entry = self.trace.entry
         if entry.is_function:
             if not entry.is_constructor:
@@ -103,7 +108,8 @@ class Tracer(ControlFlow):
         return NameUse(definition.module.path, definition.owner, "" if receiver is NOTHING else qualifier, name)
 
     def _definitions(self, receiver: Term, name: str) -> Sequence[CodeDefinition]:
-        return self._codebase.resolve(self._use(receiver, name), self._visible)
+        definitions = self._codebase.resolve(self._use(receiver, name), self._visible)
+        return [found for found in definitions if not found.is_rejected]
 
     def _imported_name(self, name: str) -> str:
         imported = self.frame.definition.module.imports.get(name)
@@ -194,7 +200,7 @@ class Tracer(ControlFlow):
         if not owner or instance in self._constructed:
             return
         self._constructed.add(instance)
-        for constructor in module.constructors_of(owner):
+        for constructor in (found for found in module.constructors_of(owner) if not found.is_rejected):
             closure = Closure(constructor.node, CallFrame(constructor, instance))
             # A factory creates an instance, but doesn't run on one that exists.
             if not self._can_invoke(closure) or (instance is not SELF and not constructor.owner):
@@ -413,6 +419,7 @@ class Tracer(ControlFlow):
             self.frame.variables[YIELD] = [(ALWAYS, arguments[-1])]
         for parameter, argument in zip(parameters, matched_arguments(parameters, arguments), strict=True):
             default = parameter.children[1] if parameter.kind == "assign" else None
+            self.trace.arguments.add(argument or NULL)
             self.bind(parameter, argument or (self.visit(default) if default else NULL))
 
     def _record(self, call: Term, node: SyntaxNode, *, is_statement: bool) -> Term:

@@ -85,7 +85,12 @@ def _note(group: Sequence[EditedCitedValue], manifests: CitingManifests) -> Code
         origin_lines=value_lines or tuple(dict.fromkeys(value.origin_line for value in group if needs_confirmation)),
         happening="" if first.confirmation else _happening(group),
         updates_value=bool(value_lines),
+        why_watched=next(filter(None, map(_why_watched, group)), ""),
     )
+
+
+def _why_watched(value: EditedCitedValue) -> str:
+    return value.why_watched if value.confirmation else value.touched.why_watched
 
 
 def _is_confirmed(value: EditedCitedValue) -> bool:

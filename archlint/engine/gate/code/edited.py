@@ -17,6 +17,7 @@ from archlint.production.blind_spots import OriginsLine
 from archlint.records import dataclass, replace
 
 if TYPE_CHECKING:
+    from archlint.citations.audit import AuditedCitation
     from archlint.citations.spans import CodeSpan
     from archlint.citations.touched import EditedCitation
     from archlint.engine.gate.code.manifests import CitingManifest, CitingManifests
@@ -31,7 +32,7 @@ class EditedCitedValue:
     """A `field` of the head revision whose cited code is edited. `origin_line` would confirm it.
 
     `confirmation` is the new citation with which the author has done so. `is_updated` means that the value changes
-    too, or that the code returns to it.
+    too, or that the code returns to it. `why_watched` says why a verified value is only watched after the confirmation.
     """
 
     touched: EditedCitation
@@ -40,6 +41,7 @@ class EditedCitedValue:
     is_updated: bool
     confirmation: CitedValue | None
     origin_line: OriginsLine
+    why_watched: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,16 +72,29 @@ def _values_citing(
         if head_field is None:
             continue
         now_cited = manifests.now_citing(head_field)
+        head = manifests.head.get(head_field.snapshot.name)
+        confirmation = _confirmation(touched, base.values_covering(base_field), now_cited, head)
         yield EditedCitedValue(
             touched,
             head_field,
             implied_by(touched, base_field, head_field),
             is_updated=not has_same_value(base_field, head_field) or _restores_number(touched, head_field),
-            confirmation=_confirmation(
-                touched, base.values_covering(base_field), now_cited, manifests.head.get(head_field.snapshot.name)
-            ),
+            confirmation=confirmation,
             origin_line=confirming_line(touched.value, places, head_field, base, now_cited),
+            why_watched=_why_now_watched(touched.value, base, confirmation, head) if confirmation and head else "",
         )
+
+
+def _why_now_watched(old: CitedValue, base: CitingManifest, confirmation: CitedValue, head: CitingManifest) -> str:
+    """Return why a confirmed origin is only watched, or "" if it is verified or never was."""
+    from archlint.citations.audit import audited_citation
+
+    def audited(origin: CitedValue, citing: CitingManifest) -> Iterator[AuditedCitation]:
+        values = (value for value in citing.locator.values if value.origin_path == origin.origin_path)
+        return (audited_citation(value, citing.locator) for value in values)
+
+    reasons = [citation.why_watched for citation in audited(confirmation, head) if citation.protection == "watched"]
+    return reasons[0] if reasons and all(citation.protection == "verified" for citation in audited(old, base)) else ""
 
 
 def _confirmation(

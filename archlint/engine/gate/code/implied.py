@@ -97,7 +97,8 @@ def _removed_safeguards(touched: EditedCitation, field: FieldValue) -> Iterator[
         is_in_cited_code = safeguard is field or has_sign(touched.followed.old.signature, signs_of(path))
         if is_count or not is_in_cited_code:
             continue
-        if removal := cut_of(touched.followed, path, safeguard.data, is_on_call=owner.kind in _CALLING):
+        removal = cut_of(touched.followed, path, safeguard.data, is_on_call=owner.kind in _CALLING)
+        if removal := removal or ("removed" if touched.drops_key and safeguard is field else None):
             yield ImpliedValues(removal, (Rewrite(FieldLocation(field.snapshot, path), worst),))
 
 

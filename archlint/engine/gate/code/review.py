@@ -62,7 +62,7 @@ def _findings_in(results: Sequence[_Result]) -> list[ReportedFinding]:
 
 def _results(manifests: CitingManifests) -> Iterator[_Result]:
     # 1. Follow the citations of the base revision, so that deleting an origin hides nothing.
-    affected = {base: list(manifests.code.touched(base.locator)) for base in manifests.base}
+    affected = {base: manifests.code.touched(base.locator) for base in manifests.base}
     edited: list[EditedCitedValue] = []
     for base, touched in affected.items():
         items = [item for item in touched if not item.still_holds]

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from archlint.source_code.tracing import control_flow
+from archlint.source_code import budget
 from tests.support.gate.cited_code import BLOCKED, MANIFEST, origin_lines_in, outcome, paste, stale
 from tests.support.gate.repository import commit, edit, git, write
 from tests.support.gate.running import report_of
@@ -212,11 +212,12 @@ def test_an_ambiguous_citation_is_reported_and_not_guessed(archlint):
 def test_unknown_code_needs_a_review_and_its_text_can_still_block(archlint, monkeypatch, cause):
     start(archlint)
     if cause == "budget":
-        monkeypatch.setattr(control_flow, "MAX_STEPS", 5)
+        monkeypatch.setattr(budget, "CITATION_STEPS", 5)
     edit("pay.py", "order.total", "order.sum" if cause == "budget" else "order.total ?? 0")
     archlint("check", "--fix")
     assert outcome(archlint) == {"changed"}
-    assert counts(archlint) == {"watched": 4}
+    # The rejected statement has nothing to do with the decorator's number.
+    assert counts(archlint) == ({"watched": 4} if cause == "budget" else {"verified": 1, "watched": 3})
     edit("pay.py", KEY, "")
     assert BLOCKED in outcome(archlint)
 
