@@ -16,10 +16,11 @@ from archlint.citations.touched import CodeVerdict
 from archlint.manifest.citations import CitedValue
 from archlint.manifest.grammar import DURATIONS
 from archlint.manifest.text.credentials import names_a_secret
-from archlint.records import NamedTuple, dataclass
+from archlint.records import NamedTuple, dataclass, replace
 from archlint.source_code.budget import CITATION_STEPS, limited_to
 from archlint.source_code.readers.outcomes import CodeReading, EditOutcome, Extent, Happening, Standing, worst_of
 from archlint.source_code.syntax.nodes import UNVERIFIABLE, UnverifiableError
+from archlint.source_code.verifier import CodeQuery, Verifier
 
 _NOUNS = {"key": "key", "guard": "check", "number": "number"}
 _DOUBTS = {
@@ -109,7 +110,7 @@ def why_unverifiable(error: Exception, cited_path: str) -> str:
 def _verify(value: CitedValue, locator: Locator) -> Verification:
     finders = _finders(value, locator)
     found = [finder for finder in finders if len(finder.found.queries) == 1 and not finder.found.is_guess]
-    checks = {finder: _check(finder.verifier.read(finder.found.queries[0])) for finder in found}
+    checks = {finder: _check(finder.found.queries[0], finder.verifier) for finder in found}
     faults = (fault for finder in finders for fault in _faults(finder, checks.get(finder), locator))
     fault = next((fault for fault in faults if fault.evidence and not _is_overridden(fault, value, locator)), None)
     if not found:
@@ -135,17 +136,22 @@ def _verify(value: CitedValue, locator: Locator) -> Verification:
     return Verification(span, holds, fault, has_changed, is_current, why_watched=why)
 
 
-def _check(readings: Sequence[CodeReading]) -> EditOutcome:
-    """Return the worst check of a value's uses. One that derives another number, as `size * 3` does, doesn't count."""
-    checks = {reading: reading.check() for reading in readings}
-    fitting = (reading for reading in readings if checks[reading].happening is not Happening.OTHER_NUMBER)
-    literals = {(term.place, term.name) for reading in fitting for term in reading.terms if term.kind == "number"}
+def _check(query: CodeQuery, verifier: Verifier) -> EditOutcome:
+    """Return the worst check of a value's uses. A second one that derives another number, as `size * 3`, doesn't count."""
+    checks = {reading: reading.check() for reading in verifier.read(query)}
+    own = [check for reading, check in checks.items() if not _derives_number(reading, check, query)]
+    if own:
+        return worst_of(own)
+    worst = worst_of(list(checks.values()))
+    # The first use may be one that no reader can evaluate.
+    return replace(worst, standing=Standing.UNKNOWN) if verifier.count_uses(query) > 1 else worst
 
-    def is_derived(reading: CodeReading) -> bool:
-        has_literal = any((term.place, term.name) in literals for term in reading.terms)
-        return has_literal and checks[reading].happening is Happening.OTHER_NUMBER
 
-    return worst_of([check for reading, check in checks.items() if not is_derived(reading)])
+def _derives_number(reading: CodeReading, check: EditOutcome, query: CodeQuery) -> bool:
+    """Return whether a use calculates another number from the cited one, on another line."""
+    places = {term.place for term in reading.terms if term.kind == "number"}
+    is_calculated = any(term.kind == "operation" and term.place not in query.cited for term in reading.terms)
+    return check.happening is Happening.OTHER_NUMBER and is_calculated and not places.isdisjoint(query.cited)
 
 
 def _why_not_found(finder: ClaimFinder) -> str:

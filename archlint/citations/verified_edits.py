@@ -55,6 +55,8 @@ class CitationChange:
 
     def edits(self, home: CitedHome | None, by_text: TextEdits, references: References) -> Sequence[Touched]:
         """Return what the change does to the value. `by_text` is only used where the readers leave a doubt."""
+        # All citations share the parsed files of the change, so the first one doesn't pay for them.
+        self._verifier.difference.parse()
         try:
             with self._base.timeline.budget.for_one_citation():
                 return self._verified_edits(home, by_text, references)

@@ -1,6 +1,6 @@
 """Limits the time and memory of reading code. All work that can grow faster than the code spends steps.
 
-A step takes about 3 microseconds and 200 bytes. Steps are counted, so a result doesn't depend on the machine.
+A step takes about 2 microseconds and 200 bytes. Steps are counted, so a result doesn't depend on the machine.
 """
 
 from __future__ import annotations
@@ -16,8 +16,8 @@ from archlint.source_code.syntax.nodes import OutOfStepsError, UnverifiableError
 
 TRACE_STEPS = 200_000
 """A long function with its helpers takes about a tenth of this."""
-CITATION_STEPS = 700_000
-RUN_STEPS = 7_000_000
+CITATION_STEPS = 900_000
+RUN_STEPS = 10_000_000
 _KEPT_STEPS = 500_000
 """Citations share their traces, until that much work has piled up."""
 
@@ -90,5 +90,6 @@ class RunBudget:
     def _free_traces(self) -> None:
         for clear in _cache_clearers:
             clear()
-        gc.collect()  # traces are cyclic, and commands run without the collector
+        # Traces are cyclic, and commands run without the collector. All since the last call is in its first generation.
+        gc.collect(0)
         self._kept = 0

@@ -92,6 +92,11 @@ class Verifier:
         users = (user for home in self.homes(query) if not home.is_function for user in self._users(home))
         return [user for user in users if user not in followed and self._is_edited(user)]
 
+    def count_uses(self, query: CodeQuery) -> int:
+        """Return how often the code mentions a cited constant, apart from its definition."""
+        constants = (home for home in self.homes(query) if home.name and not home.is_function)
+        return sum(user.source.count(home.name) for home in constants for user in self._users(home))
+
     def visible_for(self, query: CodeQuery) -> frozenset[str]:
         """Return the files that a trace needs to follow for this value."""
         visible = self._changed | {query.path, query.used_in or query.path}

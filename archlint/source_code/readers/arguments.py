@@ -16,6 +16,7 @@ from archlint.source_code.tracing.terms import CALLS, NOTHING, NULL, SELF, SETUP
 from archlint.source_code.tracing.trace import CodeTrace, Step
 from archlint.source_code.vocabulary import has_verb, has_word, is_named, plain, time_units, words_in
 
+_COPIES_PER_STEP = 8
 _HEADER_LINE = re.compile(r"(\w+(?:-\w+)+): ?(.*)")
 
 
@@ -210,7 +211,7 @@ class _Search:
         # In `setTimeout(() => controller.abort(), 5000)`, the controller gets the timer's values.
         chained = takewhile(lambda term: words_in(term.name)[:1] == ("with",), change.term.receiver.chain())
         sources = change.term.scopes[-1:] if change.term.name == "abort" else (*chained, change.term)
-        spend(len(values))
+        spend(len(values) // _COPIES_PER_STEP)
         added = (passed for source in sources for passed in self._set_by(source))
         return [*values, *self._nested(added, labels, change.condition)]
 

@@ -9,7 +9,7 @@ import posixpath
 import re
 import string
 from collections.abc import Collection, Iterable, Iterator
-from functools import cache, lru_cache
+from functools import cache, cached_property, lru_cache
 
 from archlint.knowledge.retries import retry_facts
 from archlint.records import NamedTuple
@@ -73,17 +73,42 @@ class CallerSearch:
         """Return the routes that are one call longer, unless an earlier result has covered them."""
         longer: dict[CodeDefinition, CallRoute] = {}
         for route in routes:
-            for caller in self._find_callers(route):
-                path = caller.module.path
-                length = route.length + (path != route.entry.module.path)
-                new = CallRoute(caller, route.files | {path}, route.names | {caller.name}, length)
+            for new in self._longer_routes(route):
+                caller = new.entry
                 known = self._routes.get(caller)
                 if known is None or known.joined(new) != known:
                     longer[caller] = self._routes[caller] = known.joined(new) if known else new
         return list(longer.values())
 
     def is_dead_end(self, route: CallRoute) -> bool:
-        return not may_repeat(route.entry, self._code) and not self._find_callers(route)
+        is_unused = not may_repeat(route.entry, self._code) and not self._find_callers(route)
+        return is_unused or not self._may_reach_focus(route)
+
+    def _may_reach_focus(self, route: CallRoute) -> bool:
+        """Return whether a route, or one from its callers, may pass through a file of the focus or call into one."""
+        if self._focus is None:
+            return True
+        routes = [route]
+        seen = {route.entry: route.length}
+        for current in routes:
+            if not self._focus.isdisjoint(current.files) or not self._focus_names.isdisjoint(current.entry.words):
+                return True
+            for longer in self._longer_routes(current):
+                if longer.length < seen.get(longer.entry, _MAX_FILES + 1):
+                    seen[longer.entry] = longer.length
+                    routes.append(longer)
+        return False
+
+    @cached_property
+    def _focus_names(self) -> set[str]:
+        modules = filter(None, map(self._code.module, sorted(self._focus or ())))
+        return {definition.name.rstrip("?!") for module in modules for definition in module.definitions}
+
+    def _longer_routes(self, route: CallRoute) -> Iterator[CallRoute]:
+        for caller in self._find_callers(route):
+            path = caller.module.path
+            length = route.length + (path != route.entry.module.path)
+            yield CallRoute(caller, route.files | {path}, route.names | {caller.name}, length)
 
     def _find_callers(self, route: CallRoute) -> list[CodeDefinition]:
         callee = route.entry

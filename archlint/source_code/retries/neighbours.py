@@ -20,6 +20,7 @@ class FileNeighbours:
             self._paths_by_name.setdefault(_plain_name(import_name(path)), []).append(path)
         self.used_by = cache(self._find_used)
         self._implementations = cache(lambda path: tuple(self._find_implementations(path)))
+        self._folders_with = cache(self._group_by_folder)
         self._may_write = cache(lambda path: may_write(read(path)))
 
     def writes_near(self, path: str) -> set[str]:
@@ -45,18 +46,20 @@ class FileNeighbours:
         if path.endswith(".go"):  # the files of a package need no import
             words.add(_plain_name(import_name(path)))
         used = [found for name in words.intersection(self._paths_by_name) for found in self._named(name, path, words)]
-        return frozenset((*used, *(found for other in used for found in self._implementations(other))))
+        return frozenset(used).union(*map(self._implementations, used))
 
     def _named(self, name: str, user: str, words: set[str]) -> list[str]:
         """Return the files of this name. Of several, those count whose folder the user mentions or is in."""
-        namesakes = self._paths_by_name[name]
-        folders = {found: posixpath.dirname(found) for found in namesakes}
-        near = [
-            found
-            for found, folder in folders.items()
-            if user.startswith(folder) or plain(posixpath.basename(folder)) in words
-        ]
-        return near or namesakes
+        folders = self._folders_with(name)
+        near = [paths for folder, word, paths in folders if user.startswith(folder) or word in words]
+        return [path for paths in near for path in paths] or self._paths_by_name[name]
+
+    def _group_by_folder(self, name: str) -> list[tuple[str, str, list[str]]]:
+        """Return each folder with files of this name, the folder's own plain name, and those files."""
+        folders: dict[str, list[str]] = {}
+        for path in self._paths_by_name[name]:
+            folders.setdefault(posixpath.dirname(path), []).append(path)
+        return [(folder, plain(posixpath.basename(folder)), paths) for folder, paths in folders.items()]
 
     def _find_implementations(self, path: str) -> Iterator[str]:
         """Yield the files that may implement this file's interface: those named after it, or after a provider."""

@@ -28,6 +28,10 @@ class CodeDifference:
         """Return the head's definitions that are edited or new."""
         return list(self._only_in(self.after, self.before))
 
+    def parse(self) -> None:
+        for code in (self.before, self.after):
+            self._modules(code)
+
     def _only_in(self, code: Codebase, other: Codebase) -> Iterator[CodeDefinition]:
         for module in self._modules(code):
             other_module = other.module(module.path)

@@ -11,7 +11,8 @@ Condition = int
 """`-condition` is its negation."""
 ALWAYS = 1
 NEVER = -1
-_ITEMS_PER_STEP = 4
+_ROWS_PER_STEP = 64
+_TESTS_PER_STEP = 8
 
 
 class Conditions:
@@ -87,7 +88,7 @@ class Conditions:
 
         @cache
         def rows(formula: Condition) -> frozenset[int]:
-            spend(1 + 2**width // _ITEMS_PER_STEP)
+            spend(1 + 2**width // _ROWS_PER_STEP)
             if self.tests_in(formula).isdisjoint(columns):
                 return frozenset(() if formula == NEVER else range(2**width))
             test, if_true, if_false = self._decisions[formula]
@@ -105,7 +106,7 @@ class Conditions:
             return frozenset()
         test, if_true, if_false = self._decisions[condition]
         tests = self.tests_in(abs(if_true)) | self.tests_in(abs(if_false)) | {test}
-        spend(1 + len(tests) // _ITEMS_PER_STEP)
+        spend(1 + len(tests) // _TESTS_PER_STEP)
         return tests
 
     def _outcomes(self, condition: Condition, test: int) -> tuple[Condition, Condition]:
