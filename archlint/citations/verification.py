@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 
 from archlint.citations.claims import CodeClaim, claims_of, shows_other_values
 from archlint.citations.finding import ClaimFinder, verifier_of

@@ -19,7 +19,6 @@ from archlint.citations.verification import verdict_of, verify, why_unverifiable
 from archlint.manifest.citations import CitedValue
 from archlint.records import replace
 from archlint.source_code.readers.outcomes import Happening, Standing
-from archlint.source_code.self_test import tested
 from archlint.source_code.shortcut import intact_uses
 from archlint.source_code.syntax.differences import CodeDifference
 from archlint.source_code.syntax.nodes import UNVERIFIABLE
@@ -67,27 +66,42 @@ class CitationChange:
 
     def _verified_edits(self, home: CitedHome | None, by_text: TextEdits, references: References) -> Sequence[Touched]:
         paths = self._verifier.difference.paths
-        if len(paths) > _FEW_FILES and (intact := self._intact_alone(by_text, references)):
-            if all(edit.still_holds for edit in intact):
-                return intact
+        is_wide = len(paths) > _FEW_FILES
+        if is_wide and (edits := self._edits_near_own_file(by_text, references)):
+            return edits
         try:
             return self._traced_edits(home, by_text, references)
         except UNVERIFIABLE:  # other changed files can make a trace too long
-            if paths - {self._base.file_of(self._value).path} and (alone := self._intact_alone(by_text, references)):
-                return alone
+            has_others = bool(paths - {self._base.file_of(self._value).path})
+            if has_others and not is_wide and (edits := self._edits_near_own_file(by_text, references)):
+                return edits
             raise
 
-    def _intact_alone(self, by_text: TextEdits, references: References) -> Sequence[Touched]:
-        """Return the edits if the value holds without following other changed files. Those may only add a doubt."""
-        own_file = frozenset({self._base.file_of(self._value).path})
-        alone = CitationChange(
-            self._value, self._base, self._after, self._verifier.difference, self._follower, own_file
-        )
-        try:
-            edits = alone._edits_of_value(by_text)
-        except UNVERIFIABLE:  # the caller reports why all files together can't be followed, or follows them
-            return []
-        return alone._with_references(edits, references) if edits and all(edit.still_holds for edit in edits) else []
+    def _edits_near_own_file(self, by_text: TextEdits, references: References) -> Sequence[Touched]:
+        """Return the edits if the cited file alone keeps the value, or else none: its code may have moved.
+
+        Another changed file is only followed if a doubt leads to it.
+        """
+        difference = self._verifier.difference
+        followed = frozenset({self._base.file_of(self._value).path})
+        result: Sequence[Touched] = []
+        for _ in range(_FEW_FILES):
+            narrow = CitationChange(self._value, self._base, self._after, difference, self._follower, followed)
+            try:
+                edits = narrow._with_references(narrow._edits_of_value(by_text), references)
+            except UNVERIFIABLE:  # the last doubt stands, or else the caller follows all files
+                break
+            doubts = [edit for edit in edits if not edit.still_holds]
+            paths = {
+                doubt.followed.file.path if isinstance(doubt, EditedCitation) else doubt.file.path for doubt in doubts
+            }
+            if not result and not paths.isdisjoint(followed):
+                break
+            result = edits
+            if paths <= followed:
+                break
+            followed |= paths
+        return result
 
     def _traced_edits(self, home: CitedHome | None, by_text: TextEdits, references: References) -> Sequence[Touched]:
         intact = self._intact(home) if home else []
@@ -139,9 +153,7 @@ class CitationChange:
         span = self._span_of(replace(query, lines=home.lines or home.definition.lines))
         if shows_other_values(span, self._value, self._base.data, [claim]):
             return []
-        outcomes = intact_uses(self._verifier, query, home.definition) or ()
-        if outcomes and home.lines and not claim.number and tested(query, self._verifier) != query:
-            return []
+        outcomes = intact_uses(self._verifier, query, home.definition, needs_self_test=not claim.number) or ()
         verdicts = (verdict_of(outcome, claim, self._after) for outcome in outcomes)
         return [edit_with(verdict, self._value, span, self._follower) for verdict in verdicts]
 

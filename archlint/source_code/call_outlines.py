@@ -11,7 +11,7 @@ from archlint.source_code.vocabulary import has_verb, has_word, is_named, plain,
 
 _WRAPPERS = ("assign", "declare", "await", "exit", "opaque")
 _LITERALS = ("collection", "new")
-_KEPT_WORDS = ("target", "retry", "options", "passes options")
+_KEPT_WORDS = ("target", "retry", "options")
 
 
 def outline_at(module: ParsedModule, lines: range, may_be_safeguard: Callable[[str], bool]) -> list[Hashable]:

@@ -17,6 +17,7 @@ from archlint.source_code.syntax.nodes import SyntaxNode
 from archlint.source_code.syntax.statements import (
     assigned_names,
     exits_of,
+    has_same_statements,
     own_nodes,
     shape_of,
     sources_of,
@@ -99,16 +100,17 @@ class CitedCode:
         return {node.name for node in sources_of(nodes, self._home.node) if node.kind == "name"}
 
     @cached_property
-    def _providers(self) -> set[str]:
-        """Return the functions and constants that compute the value, or answer the cited check."""
+    def _providers(self) -> list[SyntaxNode]:
+        """Return the calls and constants that compute the value, or answer the cited check."""
         tests = [node.children[0] for node in self._statements if node.kind == "if" and self._key is not None]
         results = [node.children[1] for node in self._nodes if assigned_names(node) and node.line in self._lines]
         # A check such as `if known.is_paid` depends on what loaded `known`.
         tested = [node for test in tests for node in test.walk() if node.kind == "name"]
-        named = [node for node in self._nodes if node.kind == "call" and self._has_sign(node)]
-        nodes = [*self._settings, *named] if self._settings and not tests else [*tests, *tested, *results]
+        nodes = self._settings if self._settings and not tests else [*tests, *tested, *results]
         sources = sources_of(nodes, self._home.node, has_records=False)
-        return {node.name for node in sources if node.kind == "call" or node.name[:1].isupper() and node.kind != "text"}
+        calls = [node for node in sources if node.kind == "call" and not is_named("same value", node.name)]
+        constants = [node for node in sources if node.kind in ("name", "member") and node.name.isupper()]
+        return [*calls, *constants, *(node for node in self._nodes if node.kind == "call" and self._has_sign(node))]
 
     # Imports and helpers
 
@@ -137,14 +139,27 @@ class CitedCode:
         """Yield a function or constant that provides the value, or a wrapper that now mentions it less often."""
         aliases = self._imported_as(old)
         names = {old.name, *aliases}
-        if names.isdisjoint(self._providers | self._callees) or not (new := self._successor(old)):
+        providers = [node for node in self._providers if node.name in names]
+        if (not providers and names.isdisjoint(self._callees)) or not (new := self._successor(old)):
             return
-        is_provider = not names.isdisjoint(self._providers) and (aliases or _may_mean(old, self._home.module))
-        if is_provider:
-            if list(map(shape_of, statements_in(old.node))) != list(map(shape_of, statements_in(new.node))):
+        if any(aliases or self._may_mean(node, old, self._home.module) for node in providers):
+            if not has_same_statements(old.node, new.node):
                 yield ChangedReference(old, new.place)
         elif old.is_function and self._count_signs(new) < self._count_signs(old):
             yield ChangedReference(old, new.place)
+
+    def _may_mean(self, use: SyntaxNode, definition: CodeDefinition, user: ParsedModule) -> bool:
+        """Return whether a call or a name in the file `user` may mean a definition of that name."""
+        module = definition.module
+        receiver = use.children[0] if use.children else use
+        if receiver.kind == "name" and receiver.name in user.imports and not definition.owner:
+            # `stripe.NewClient` isn't the application's `NewClient`.
+            return module.path in self._difference.before.paths_for(user, receiver.name)
+        if user is module or not _is_common(definition.name):
+            return True
+        text = user.text.lower().replace("_", "").replace("-", "")
+        owners = (definition.owner, _stem_of(module.path), *module.bases.get(definition.owner, ()))
+        return any(owner and plain(owner) in text for owner in owners)
 
     def _count_signs(self, definition: CodeDefinition) -> int:
         return sum(self._has_sign(node) for node in definition.node.walk() if node.kind != "text")
@@ -157,9 +172,8 @@ class CitedCode:
 
     def _calls_in(self, caller: CodeDefinition) -> list[SyntaxNode]:
         home = self._home
-        if not home.is_function or not _may_mean(home, caller.module):
-            return []
-        calls = [node for node in caller.node.walk() if node.kind == "call" and node.name == home.name]
+        namesakes = (node for node in caller.node.walk() if node.kind == "call" and node.name == home.name)
+        calls = [call for call in namesakes if home.is_function and self._may_mean(call, home, caller.module)]
         takes_any = any(parameter.kind in ("spread", "collection") for parameter in self._parameters)
         return [call for call in calls if takes_any or len(_positional(call)) <= len(self._parameters)]
 
@@ -268,19 +282,9 @@ class CitedCode:
         return False
 
 
-def _may_mean(definition: CodeDefinition, user: ParsedModule) -> bool:
-    """Return whether a file may mean this definition by its name. One such as `create` also needs its class or file."""
-    name = definition.name
-    is_common = len(words_in(name)) == 1 and any(
-        has_verb(kind, name) for kind in ("writes", "reads", "fetches", "sets")
-    )
-    module = definition.module
-    owners = (definition.owner, _stem_of(module.path), *module.bases.get(definition.owner, ()))
-    return (
-        not is_common
-        or user is module
-        or any(owner and plain(owner) in user.text.lower().replace("_", "").replace("-", "") for owner in owners)
-    )
+def _is_common(name: str) -> bool:
+    """Return whether many classes have a method of this name, as with `create`. It then needs its class or file."""
+    return len(words_in(name)) == 1 and any(has_verb(kind, name) for kind in ("writes", "reads", "fetches", "sets"))
 
 
 def _stem_of(path: str) -> str:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from archlint.records import replace
 from archlint.source_code.budget import trace_cache
@@ -19,20 +19,31 @@ from archlint.source_code.verifier import CodeQuery, Verifier
 def tested(query: CodeQuery, verifier: Verifier) -> CodeQuery | None:
     """Return the query without the readers that don't notice when the cited lines are cut, or None if none does."""
     while query.readers and verifier.read(query):
-        if _notices_cut(query, verifier):
+        if _passes(query, verifier):
             return query
         query = replace(query, readers=query.readers[1:])
     return None
 
 
 @trace_cache(64)
-def _notices_cut(query: CodeQuery, verifier: Verifier) -> bool:
+def _passes(query: CodeQuery, verifier: Verifier) -> bool:
+    return notices_cut(verifier.read(query), query, verifier, verifier.visible_for(query))
+
+
+def notices_cut(
+    readings: Sequence[CodeReading],
+    query: CodeQuery,
+    verifier: Verifier,
+    visible: frozenset[str],
+    only: frozenset[str] | None = None,
+) -> bool:
+    """Return whether a reading is lost without the cited lines. `visible` and `only` are those of its own trace."""
     cut = _without_lines(verifier.code, query.path, query.lines)
     if cut is None:
         return False
-    for reading in sorted(verifier.read(query), key=lambda reading: len(reading.trace.steps)):
+    for reading in sorted(readings, key=lambda reading: len(reading.trace.steps)):
         entry = counterpart(reading.trace.entry, verifier.code, cut, ())
-        if entry is None or _is_lost_in(verifier.trace(entry, cut, verifier.visible_for(query)), reading):
+        if entry is None or _is_lost_in(verifier.trace(entry, cut, visible, (), only), reading):
             return True
     return False
 

@@ -10,13 +10,16 @@ from collections.abc import Hashable
 from archlint.source_code.entries import counterpart
 from archlint.source_code.readers.markers import may_write
 from archlint.source_code.readers.outcomes import EditOutcome, Standing
+from archlint.source_code.self_test import notices_cut
 from archlint.source_code.syntax.modules import CodeDefinition
 from archlint.source_code.tracing.terms import LITERALS
 from archlint.source_code.tracing.trace import CodeTrace
 from archlint.source_code.verifier import CodeQuery, Verifier, first_readings
 
 
-def intact_uses(verifier: Verifier, query: CodeQuery, home: CodeDefinition) -> list[EditOutcome] | None:
+def intact_uses(
+    verifier: Verifier, query: CodeQuery, home: CodeDefinition, *, needs_self_test: bool = True
+) -> list[EditOutcome] | None:
     """Return the outcomes for a value in `home` if each holds, or else None. Without lines, all its values count."""
     difference = verifier.difference
     affected = difference.affected_names(home)
@@ -38,6 +41,8 @@ def intact_uses(verifier: Verifier, query: CodeQuery, home: CodeDefinition) -> l
             return None
         has_callers = any(caller is not entry and caller.mentions(entry.name) for caller in callers)
         if _skipped_calls(base) != _skipped_calls(head) or (has_callers and _interface(base) != _interface(head)):
+            return None
+        if needs_self_test and query.lines and not notices_cut(readings, query, verifier, visible, followed):
             return None
         outcomes += [verifier.outcome_of(reading, head) for reading in readings]
     return outcomes if outcomes and all(outcome.standing is Standing.HOLDS for outcome in outcomes) else None

@@ -9,6 +9,7 @@ from archlint.source_code.entries import counterpart
 from archlint.source_code.readers.outcomes import CodeReading, EditOutcome, Happening, Standing
 from archlint.source_code.syntax.differences import CodeDifference
 from archlint.source_code.syntax.modules import CodeDefinition
+from archlint.source_code.syntax.statements import has_same_statements
 from archlint.source_code.tracing.terms import NOTHING
 from archlint.source_code.tracing.trace import CodeTrace
 from archlint.source_code.vocabulary import has_word, plain
@@ -26,7 +27,9 @@ def with_untraced_edits(
     # A method or setting that the value depends on, whose class isn't known.
     unresolved = {term.name for term in reading.terms if term in reading.trace.unresolved}
     members = (edited for edited in untraced if edited.owner and (edited.is_function or edited.name.isupper()))
-    overrides = [edited for edited in members if edited.name in unresolved]
+    overrides = [
+        edited for edited in members if edited.name in unresolved and not _differs_only_in_logging(edited, difference)
+    ]
     if not reading.is_sent and reading.trace.entry.owner:
         overrides += related
     if outcome.standing is Standing.HOLDS and overrides:
@@ -35,6 +38,13 @@ def with_untraced_edits(
     if outcome.standing is Standing.HOLDS and _imports_another_helper(reading, head):
         return replace(outcome, standing=Standing.UNKNOWN, happening=Happening.OVERRIDDEN)
     return outcome
+
+
+def _differs_only_in_logging(edited: CodeDefinition, difference: CodeDifference) -> bool:
+    old = counterpart(edited, difference.after, difference.before, ())
+    if old is None or old.full_name != edited.full_name or old.is_rejected or edited.is_rejected:
+        return False
+    return has_same_statements(old.node, edited.node)
 
 
 def _imports_another_helper(reading: CodeReading, head: CodeTrace) -> bool:

@@ -117,13 +117,24 @@ class CallerSearch:
         callers = [caller for caller in callee.module.mentioning(callee.name) if caller is not callee]
         callers = [caller for caller in callers if callee.name in caller.source]  # `refund` isn't `refund!`
         word = callee.name.rstrip("?!")
-        users = self._users(class_of(callee)) if route.length < _MAX_FILES else []
-        paths = [path for path in users if word in self._code.read(path) and self._may_extend(route, path)]
+        users = self._users(class_of(callee)) if self._may_have_users(route, word) else []
+        paths = [path for path in users if self._may_extend(route, path) and word in self._code.read(path)]
         for module in filter(None, map(self._code.module, paths)):
             names = {word, *(alias for alias, imported in module.imports.items() if imported.name == word)}
             mentioning = (other for other in module.definitions if any(name in other.source for name in names))
             callers += (other for other in mentioning if self._may_call(other, callee, names))
         return callers
+
+    def _may_have_users(self, route: CallRoute, word: str) -> bool:
+        """Return whether it is worth searching all files for the users of a route's entry."""
+        if route.length >= _MAX_FILES:
+            return False
+        return self._focus is None or not self._focus.isdisjoint(route.files) or word in self._words_near_focus
+
+    @cached_property
+    def _words_near_focus(self) -> set[str]:
+        paths = {path for focused in self._focus or () for path in (focused, *self._neighbours.used_by(focused))}
+        return {word for path in paths for word in re.findall(r"\w+", self._code.read(path))}
 
     def _may_extend(self, route: CallRoute, path: str) -> bool:
         """Return whether a route through this file may still reach a retry and the focus."""

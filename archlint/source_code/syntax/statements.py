@@ -45,6 +45,18 @@ def shape_of(statement: SyntaxNode) -> Hashable:
     return tuple(map(_label_of, own_nodes(statement)))
 
 
+def has_same_statements(old: SyntaxNode, new: SyntaxNode) -> bool:
+    """Return whether two definitions only differ in their logging."""
+    return _outline_of(old) == _outline_of(new)
+
+
+def _outline_of(definition: SyntaxNode) -> list[Hashable]:
+    # The size of each block tells which statements are in it.
+    blocks = (node for node in definition.walk() if node.kind == "block")
+    sizes = [sum(not _is_logging(statement) for statement in block.children) for block in blocks]
+    return [*map(shape_of, statements_in(definition)), *sizes]
+
+
 def _label_of(node: SyntaxNode) -> Hashable:
     if node.kind == "block":
         return tuple(exits_of(node))
