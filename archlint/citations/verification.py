@@ -137,7 +137,7 @@ def _verify(value: CitedValue, locator: Locator) -> Verification:
 
 
 def _check(query: CodeQuery, verifier: Verifier) -> EditOutcome:
-    """Return the worst check of a value's uses. A second one that derives another number, as `size * 3`, doesn't count."""
+    """Return the worst check of a value's uses. A second use such as `size * 3` doesn't count."""
     checks = {reading: reading.check() for reading in verifier.read(query)}
     own = [check for reading, check in checks.items() if not _derives_number(reading, check, query)]
     if own:

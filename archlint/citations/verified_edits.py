@@ -131,10 +131,11 @@ class CitationChange:
         query = found[0].found.queries[0]
         if shows_other_values(self._span_of(query), self._value, self._base.data, [finder.claim for finder in found]):
             return [*by_text(), *edits]
-        if not all(edit.still_holds for edit in edits):
-            if dropping := [edit for edit in by_text() if isinstance(edit, EditedCitation) and edit.drops_key]:
-                return dropping
-        return [*edits, *self._edits_of_unread_uses(query, by_text)]
+        has_doubt = not all(edit.still_holds for edit in edits)
+        dropping = (
+            [edit for edit in by_text() if isinstance(edit, EditedCitation) and edit.drops_key] if has_doubt else []
+        )
+        return dropping or [*edits, *self._edits_of_unread_uses(query, by_text)]
 
     def _without_guesses(self, by_text: Sequence[Touched]) -> Sequence[Touched]:
         """Return the text's edits. If the base verifies the value, only deleting the cited code or key may block."""

@@ -51,8 +51,8 @@ def with_origin_audit(report: Report, manifests: Sequence[Source], tree: Tree) -
             if not audited.is_current:
                 notes.append(_note(audited, locator, audit.root_of(locator.document)))
         # An origin with several places is as good as its worst.
-        for places in by_origin.values():
-            worst_of_origins.append((max(places, key=lambda place: levels.index(place.protection)), locator))
+        worst = (max(places, key=lambda place: levels.index(place.protection)) for places in by_origin.values())
+        worst_of_origins += ((audited, locator) for audited in worst)
     protections = [audited.protection for audited, _ in worst_of_origins]
     counts = tuple((level, protections.count(level)) for level in levels)
     watched = tuple(

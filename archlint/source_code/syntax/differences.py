@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
 from functools import cached_property
 
 from archlint.source_code.syntax.codebase import Codebase
@@ -87,18 +87,15 @@ def _is_only_formatted(definition: CodeDefinition, other: ParsedModule | None) -
 
 
 def keeps_statements(old: ParsedModule, lines: Sequence[int], new: ParsedModule) -> bool:
-    """Return whether each statement on these lines is still in its definition, and at most formatted differently."""
-    homes = list(old.definitions_at(range(lines[0], lines[-1] + 1))) if lines else []
-    for home in homes:
-        before = _statements_of_namesakes(home, old)
-        after = _statements_of_namesakes(home, new)
-        own_lines = [line for line in lines if line in home.lines]
-        if any(after[statement] < before[statement] for statement in home.statements(own_lines)):
-            return False
-    # A line outside any definition, such as an import or a class's head, isn't compared.
-    return bool(homes) and all(any(line in home.lines for home in homes) for line in lines)
+    """Return whether the statements on these lines of one definition are still in it, and at most reformatted."""
+    home = next(old.definitions_at(range(lines[0], lines[0] + 1)), None) if lines else None
+    if home is None or lines[-1] not in home.lines:
+        return False
+    before = _statements_of_namesakes(home, old)
+    after = _statements_of_namesakes(home, new)
+    return all(after[statement] >= before[statement] for statement in home.statements(lines))
 
 
-def _statements_of_namesakes(definition: CodeDefinition, module: ParsedModule) -> Counter[tuple[str, ...]]:
+def _statements_of_namesakes(definition: CodeDefinition, module: ParsedModule) -> Counter[Hashable]:
     namesakes = (found for found in module.by_name.get(definition.name, ()) if found.owner == definition.owner)
     return Counter(statement for found in namesakes for statement in found.statements())

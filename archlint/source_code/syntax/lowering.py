@@ -25,7 +25,7 @@ _OPERATORS = {
 }
 _EXITS = ("return", "throw", "break", "continue", "retry")
 _CONTAINERS = ("block", "collection", "spread", "await")
-_WITH_STATEMENTS = ("block", "case", "try")
+WITH_STATEMENTS = ("block", "case", "try")
 
 
 def text_of(raw: Node | None) -> str:
@@ -94,7 +94,7 @@ class Lowering:
         inner = [child for child in raw.children if child.has_error]
         if raw.is_error or not inner or any(child.is_missing for child in inner):
             return True
-        return self.role(raw) not in _WITH_STATEMENTS and any(map(self.is_rejected, inner))
+        return self.role(raw) not in WITH_STATEMENTS and any(map(self.is_rejected, inner))
 
     def lower(self, raw: Node | None) -> SyntaxNode:
         role = self.role(raw) if raw else "skip"

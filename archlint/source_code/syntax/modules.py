@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Hashable, Iterator, Sequence
 from functools import cache, cached_property, lru_cache
 
 from tree_sitter import Node
@@ -14,7 +14,7 @@ from archlint.source_code.budget import spend
 from archlint.source_code.syntax.lowering import Lowering, error_lines, field_of, last_name, text_of
 from archlint.source_code.syntax.nodes import SyntaxNode, UnverifiableError
 from archlint.source_code.syntax.parsing import parse
-from archlint.source_code.syntax.tokens import raw_statements, statements_on, tokens_of
+from archlint.source_code.syntax.tokens import statement_hashes, token_hashes
 from archlint.source_code.vocabulary import is_named, plain
 
 _REQUIRE = re.compile(r"""([^=]*)=\s*require\(["']([^"']+)["']\)$""")
@@ -78,8 +78,7 @@ class CodeDefinition:
     @cached_property
     def lines(self) -> range:
         """Return its lines, including its decorators."""
-        decorators = self.module.lowering.decorators(self._raw) if self.is_function else []
-        return range(min(raw.start_point[0] for raw in (self._raw, *decorators)), self.last_line + 1)
+        return range(min(raw.start_point[0] for raw in (self._raw, *self._decorators)), self.last_line + 1)
 
     @property
     def place(self) -> tuple[str, int]:
@@ -106,17 +105,21 @@ class CodeDefinition:
         return frozenset(re.findall(r"\w+", self.source))
 
     @cached_property
-    def tokens(self) -> tuple[str, ...]:
-        """Return its code and its decorators, regardless of formatting and comments."""
-        decorators = self.module.lowering.decorators(self._raw) if self.is_function else []
-        return tokens_of((self._raw, *decorators), self.module.lowering)
+    def tokens(self) -> Hashable:
+        """Return what identifies its code and its decorators, regardless of formatting and comments."""
+        return tuple(token_hashes(raw, self.module.lowering)[raw.id] for raw in (self._raw, *self._decorators))
 
-    def statements(self, lines: Sequence[int] | None = None) -> list[tuple[str, ...]]:
-        """Return the tokens of all its statements, or of the smallest that have these lines."""
-        statements = list(raw_statements(self._raw, self.module.lowering))
-        if lines is not None:
-            statements = [raw for line in lines for raw in statements_on(line, statements)]
-        return [self.tokens if raw == self._raw else tokens_of([raw], self.module.lowering) for raw in statements]
+    def statements(self, lines: Sequence[int] | None = None) -> list[Hashable]:
+        """Return what identifies each of its statements and their order, or only those on these lines."""
+        is_decorator_chosen = lines is None or any(line < self._raw.start_point[0] for line in lines)
+        return [
+            *statement_hashes(self._raw, self.module.lowering, lines),
+            *([self.tokens] if is_decorator_chosen else []),
+        ]
+
+    @cached_property
+    def _decorators(self) -> list[Node]:
+        return self.module.lowering.decorators(self._raw) if self.is_function else []
 
     def mentions(self, name: str) -> bool:
         word = name.rstrip("?!")

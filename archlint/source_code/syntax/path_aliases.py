@@ -55,9 +55,9 @@ def _compiler_options(config: str, read: Callable[[str], str]) -> Iterator[tuple
         if isinstance(data.get("compilerOptions"), dict):
             yield folder, data["compilerOptions"]
         extends = data.get("extends")
-        for name in extends if isinstance(extends, list) else [extends]:
-            if isinstance(name, str) and name.startswith("."):
-                pending.append(posixpath.normpath(posixpath.join(folder, f"{name.removesuffix('.json')}.json")))
+        names = map(str, extends if isinstance(extends, list) else [extends])
+        files = (f"{name.removesuffix('.json')}.json" for name in names if name.startswith("."))
+        pending += (posixpath.normpath(posixpath.join(folder, file)) for file in files)
 
 
 def _parsed(text: str) -> dict[str, Any]:

@@ -112,7 +112,15 @@ def test_a_confirmation_says_if_it_ends_the_verification(archlint, key, is_watch
     assert ("now only watched" in flat(archlint(*TEXT).out)) is is_watched
 
 
-POOL = "SIZE = 6\n\n\ndef web():\n    return connect(pool_size=FIRST)\n\n\ndef batch():\n    return connect(pool_size=SECOND)\n"
+POOL = """\
+SIZE = 6
+
+def web():
+    return connect(pool_size=FIRST)
+
+def batch():
+    return connect(pool_size=SECOND)
+"""
 
 
 @pytest.mark.parametrize(
@@ -141,7 +149,8 @@ def test_many_edited_callers_hide_no_harm(archlint, others, key, expected):
 
 @pytest.mark.parametrize("suffix", ["kt", "java"])
 def test_joining_the_lines_that_use_a_watched_constant_passes(archlint, suffix):
-    code = "class A {\n  static final int WAIT = 4;\n  R f() {\n    return stub.within(of(WAIT))\n        .find(q);\n  }\n}\n"
+    body = "return stub.within(of(WAIT))\n        .find(q);"
+    code = f"class A {{\n  static final int WAIT = 4;\n  R f() {{\n    {body}\n  }}\n}}\n"
     commit({f"A.{suffix}": code, "archlint.yaml": manifest_citing("timeout: 4s", f"A.{suffix}:2")})
     edit(f"A.{suffix}", "\n        .find", ".find")
     assert result(archlint) == "passes"
