@@ -21,15 +21,16 @@ from archlint.source_code.readers.outcomes import Happening
 
 _DEFINED = re.compile(r"\bdef (?:self\.)?(\w+)|(?<![.\w])(\w+)(?:<[^()]*>)?(?:\(|(?:: [^=()]*)? :?= )")
 """What a line may define, as in `def pay`, `pay(` or `PAY = `."""
-_CALLED = re.compile(r"(?<=\.)\w++|(?<!\w)\w++(?=[?!]?[(<])|\b[A-Z][A-Z_0-9]++\b")
+_CALLED = re.compile(r"(?<=\.)\w++|(?<!\w)\w++(?=[?!]?[(<])")
 _CONTAINER = re.compile(r"\s*(?:\w+ ){0,4}?(?:class|module|namespace|trait|interface|record|struct)\b|(?:const|var) \(")
 
 
 class _FunctionNames(NamedTuple):
-    """The names that some functions and constants may define, and those that they may call or read."""
+    """The names that some functions and constants may define, those that they may call, and all their words."""
 
     defined: frozenset[str]
     called: frozenset[str]
+    words: frozenset[str]
 
 
 class References:
@@ -89,7 +90,7 @@ class References:
         paths = set()
         for file in self._edited:
             edited = _edited_functions(file, self._after(file.path))
-            if file is span.file or cited.defined & edited.called or edited.defined & cited.called:
+            if file is span.file or cited.defined & edited.called or edited.defined & cited.words:
                 paths.add(file.path)
         return frozenset(paths)
 
@@ -128,13 +129,13 @@ class References:
 def _edited_functions(old: CodeFile, new: CodeFile) -> _FunctionNames:
     before = _functions_at(lines_only_in(old, new), old)
     after = _functions_at(lines_only_in(new, old), new)
-    return _FunctionNames(before.defined | after.defined, before.called | after.called)
+    return _FunctionNames(before.defined | after.defined, before.called | after.called, before.words | after.words)
 
 
 def _functions_at(lines: Iterable[int], file: CodeFile) -> _FunctionNames:
     """Return the names in the outermost statements around these lines, other than classes."""
     defined: set[str] = set()
-    called: set[str] = set()
+    code = []
     block = range(0)
     for line in lines:
         if line in block:
@@ -142,7 +143,7 @@ def _functions_at(lines: Iterable[int], file: CodeFile) -> _FunctionNames:
         heads = [head for head in (line, *file.parents(line)) if not _CONTAINER.match(file.lines[head])] or [line]
         block = file.block(heads[-1])
         defined.update("".join(match) for head in heads[-2:] for match in _DEFINED.findall(file.lines[head])[:2])
-        called.update(_CALLED.findall("\n".join(file.lines[block.start : block.stop])))
-    return _FunctionNames(
-        frozenset(defined - word_set("keyword in code")), frozenset(called - word_set("keyword in code"))
-    )
+        code += file.lines[block.start : block.stop]
+    text = "\n".join(code)
+    own_names = frozenset(defined - word_set("keyword in code"))
+    return _FunctionNames(own_names, frozenset(_CALLED.findall(text)), frozenset(re.findall(r"\w+", text)))

@@ -17,7 +17,6 @@ from archlint.manifest.citations import CitedValue
 from archlint.manifest.grammar import DURATIONS
 from archlint.manifest.text.credentials import names_a_secret
 from archlint.records import NamedTuple, dataclass, replace
-from archlint.source_code.budget import CITATION_STEPS, limited_to
 from archlint.source_code.readers.outcomes import CodeReading, EditOutcome, Extent, Happening, Standing, worst_of
 from archlint.source_code.syntax.nodes import UNVERIFIABLE, UnverifiableError
 from archlint.source_code.verifier import CodeQuery, Verifier
@@ -200,7 +199,7 @@ def name_for(value: CitedValue, locator: Locator) -> tuple[DefinitionName, bool]
     definitions = [found for found in (*named, *verifier.homes(query), *entries) if found.name]
     for definition in sorted(definitions, key=lambda found: found.module.path != cited_path):
         try:
-            with limited_to(CITATION_STEPS):
+            with locator.timeline.budget.for_one_citation():
                 candidates = finder.clearest(finder.candidates_in([definition], verifier), verifier)
         except UNVERIFIABLE:  # another name, or else a fingerprint, is written
             continue

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Hashable, Iterator
 
 from archlint.source_code.syntax.modules import ParsedModule
@@ -60,6 +61,8 @@ class _Outliner:
                 yield from self._fields(argument)
             elif argument.kind == "new" or (argument.kind == "call" and has_verb("builds", argument.name)):
                 yield self._chain(argument)
+            elif insert := _insert_without_columns(argument):
+                yield insert
             elif not has_target or any(self._is_option(node) for node in own_nodes(argument)):
                 yield shape_of(argument)
             else:
@@ -92,6 +95,13 @@ def _label_of(pair: SyntaxNode) -> str | None:
     key = pair.children[0]
     parts = key.children if key.kind == "template" else [key]
     return "".join(part.name for part in parts) if all(part.kind == "text" for part in parts) else None
+
+
+def _insert_without_columns(argument: SyntaxNode) -> str:
+    """Return `INSERT INTO t VALUES` for an SQL insert, whose columns are data. Return "" for anything else."""
+    parts = argument.children if argument.kind == "template" else [argument]
+    text = " ".join(part.name for part in parts if part.kind == "text")
+    return " ".join(re.sub(r"\([^()]*\)", " ", text).split()) if text.lstrip().lower().startswith("insert into") else ""
 
 
 def _precedes_target(node: SyntaxNode) -> bool:

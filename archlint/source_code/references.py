@@ -61,7 +61,7 @@ class CitedCode:
         for new in self._difference.added:
             if self._key is not None and home.name and new.name != home.name and new.mentions(home.name):
                 yield from self._new_calls_without_key(new)
-        yield from self._lost_imports()
+        yield from self._edited_imports()
 
     def _successor(self, old: CodeDefinition) -> CodeDefinition | None:
         return counterpart(old, self._difference.before, self._difference.after, self._difference.paths)
@@ -109,22 +109,26 @@ class CitedCode:
         nodes = self._settings if self._settings and not tests else [*tests, *tested, *results]
         sources = sources_of(nodes, self._home.node, has_records=False)
         calls = [node for node in sources if node.kind == "call" and not is_named("same value", node.name)]
-        constants = [node for node in sources if node.kind in ("name", "member") and node.name.isupper()]
+        names = (node for node in sources if node.kind in ("name", "member"))
+        constants = [node for node in names if node.name.isupper() or node.name in self._home.module.imports]
         return [*calls, *constants, *(node for node in self._nodes if node.kind == "call" and self._has_sign(node))]
 
     # Imports and helpers
 
-    def _lost_imports(self) -> Iterator[ChangedReference]:
-        """Yield the cited function if a name that it calls has lost its import, and so means a global."""
+    def _edited_imports(self) -> Iterator[ChangedReference]:
+        """Yield the cited function if what it calls now comes from another module, or has no import and is a global."""
         old = self._home.module
         head = self._difference.after.module(old.path)
-        defined = {definition.name for definition in self._difference.added}
-        lost = old.imports.keys() - head.imports.keys() - defined if head else set()
-        new = self._successor(self._home) if any(map(self._home.mentions, lost)) else None
-        calls = (node for node in new.node.walk() if node.kind == "call") if new else ()
-        for call in calls:
-            if call.children[0].kind == "empty" and call.name in lost and call.name in self._callees:
-                yield ChangedReference(None, (old.path, call.line))
+        if head is None:
+            return
+        moved = {name for definition in self._difference.added for name in (definition.name, definition.owner)}
+        edited = {name for name in old.imports if _source_of(name, old) != _source_of(name, head)} - moved
+        new = self._successor(self._home) if any(map(self._home.mentions, edited)) else None
+        if new is None:
+            return
+        cited = edited.intersection(_root_of(node) for node in self._nodes if node.kind == "call")
+        calls = (node for node in new.node.walk() if node.kind == "call" and _root_of(node) in cited)
+        yield from (ChangedReference(None, (old.path, call.line)) for call in calls)
 
     def _imported_as(self, definition: CodeDefinition) -> set[str]:
         """Return the other names under which the cited file may import a definition, as for a default export."""
@@ -285,6 +289,17 @@ class CitedCode:
 def _is_common(name: str) -> bool:
     """Return whether many classes have a method of this name, as with `create`. It then needs its class or file."""
     return len(words_in(name)) == 1 and any(has_verb(kind, name) for kind in ("writes", "reads", "fetches", "sets"))
+
+
+def _source_of(name: str, module: ParsedModule) -> str | None:
+    imported = module.imports.get(name)
+    return _stem_of(imported.path.removeprefix("node:")) if imported else None
+
+
+def _root_of(call: SyntaxNode) -> str:
+    """Return `http` for `http.post()`, and `fetch` for `fetch()`."""
+    receiver = call.children[0]
+    return call.name if receiver.kind == "empty" else receiver.name
 
 
 def _stem_of(path: str) -> str:

@@ -138,6 +138,8 @@ class KeyReading(SentKey):
             return new.check()
         if new._recipe != self._recipe or new._reassignments() > self._reassignments():
             return new._outcome(Standing.UNKNOWN, Happening.KEY_INPUTS)
+        if self._needs_key() and not new._needs_key():
+            return new._outcome(Standing.UNKNOWN, Happening.KEY_ON_SOME_PATHS)
         has_new_detour = not new._passed.detours <= self._passed.detours
         if has_new_detour or self._is_sent_differently(new) or new._other_uses() != self._other_uses():
             return new._outcome(Standing.UNKNOWN, Happening.KEY_MOVED)
@@ -159,6 +161,13 @@ class KeyReading(SentKey):
             if fault.extent is Extent.ALL and (was_outside_retry or is_newly_retried):
                 return EditOutcome(new.check().standing, Happening.MADE_IN_RETRY, fault.place, fault.lines)
         return None
+
+    def _needs_key(self) -> bool:
+        """Return whether the write can't happen with a null key, as after `if not key: raise`."""
+        trace = self.trace
+        tested = {test.identity for test in trace.tests_in(self.step.condition)}
+        keys = (key for key in self.keys if key.identity in tested)
+        return any(trace.conditions.implies(self.step.condition, trace.truth(key)) for key in keys)
 
     def _reassignments(self) -> int:
         """Return how many other values the key's variables get, if a retry may see them."""

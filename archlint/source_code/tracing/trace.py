@@ -68,7 +68,7 @@ class CodeTrace:
         self.unparsed: dict[CodeLine, SyntaxNode] = {}
         """The statements that the grammar rejects, and that the trace therefore leaves out."""
         self.arguments: set[Term] = set()
-        """What is passed to the followed functions."""
+        """What is passed to the followed functions, also as a field of a literal."""
         self.awaited: set[Term] = set()
         self.unresolved: dict[Term, NameUse] = {}
         self.changes: dict[object, list[Step]] = defaultdict(list)

@@ -24,6 +24,7 @@ from archlint.source_code.vocabulary import has_verb, has_word, is_named
 _MAX_CALL_DEPTH = 8
 _SHORT_HELPER = 12
 _PER_INSTANCE = ("new", "constant", "text", "collection")
+_OPTIONS = ("collection", "pair")
 _COMPARISONS = ("<", "<=", ">", ">=", "==")
 
 
@@ -417,9 +418,13 @@ class Tracer(ControlFlow):
     def _bind_parameters(self, parameters: Sequence[SyntaxNode], arguments: Sequence[Term]) -> None:
         if arguments and arguments[-1].kind == "function" and self.frame.has_trait("bare-calls"):
             self.frame.variables[YIELD] = [(ALWAYS, arguments[-1])]
+        self.trace.arguments.update(
+            term
+            for argument in arguments
+            for term in argument.walk(lambda outer: outer.parts if outer.kind in _OPTIONS else ())
+        )
         for parameter, argument in zip(parameters, matched_arguments(parameters, arguments), strict=True):
             default = parameter.children[1] if parameter.kind == "assign" else None
-            self.trace.arguments.add(argument or NULL)
             self.bind(parameter, argument or (self.visit(default) if default else NULL))
 
     def _record(self, call: Term, node: SyntaxNode, *, is_statement: bool) -> Term:

@@ -226,6 +226,7 @@
     - [an equal constant, passes, app/api/quotes.ts, "4000", "FOUR_SECONDS"]
     - [another constant, blocks, app/api/quotes.ts, "4000", "ONE_MINUTE"]
     - [the wrapper ignores it, noticed, libs/http/request.ts, ", { signal: AbortSignal.timeout(options.timeout) }", ""]
+    - [the import names another module, noticed, app/api/quotes.ts, '"@net"', '"undici"']
     - [the import goes, noticed, app/api/quotes.ts, "import request from \"@net\";\n", ""]
 
 - id: a call without a key
@@ -254,6 +255,48 @@
     - [another client, review, sms.js, "client.", "mailer."]
     - [another method, review, sms.js, '"POST"', '"PUT"']
     - [retries, review, sms.js, "    method:", "    retry: 3,\n    method:"]
+
+- id: an insert without a key
+  value: "idempotency: none"
+  line: 2
+  files:
+    log.py: |
+      def note(cursor, visit):
+          cursor.execute("INSERT INTO visits (page) VALUES (%s)", (visit.page,))
+  edits:
+    - [another column, passes, log.py, '(page) VALUES (%s)", (visit.page,', '(page, agent) VALUES (%s, %s)", (visit.page, visit.agent']
+    - [a conflict clause, review, log.py, "(%s)", "(%s) ON CONFLICT DO NOTHING"]
+    - [a key column, review, log.py, "(page) VALUES (%s)", "(page, request_id) VALUES (%s, %s)"]
+    - [another table, review, log.py, "visits", "orders"]
+
+- id: a constant behind an alias that hides its file
+  value: "timeout: 4s"
+  line: 2
+  files:
+    api.ts: |
+      import { patience } from "@limits";
+      export const load = (id: string) => axios.get(`/items/${id}`, { timeout: patience });
+    tsconfig.json: '{"compilerOptions": {"paths": {"@limits": ["./shared/numbers.ts"]}}}'
+    shared/numbers.ts: "export const patience = 4000;\nexport const pageSize = 50;\n"
+  edits:
+    - [the constant changes, noticed, shared/numbers.ts, "4000", "90000"]
+    - [another constant changes, passes, shared/numbers.ts, "50", "60"]
+
+- id: a key that is required
+  value: "idempotency: {key: order_id}"
+  line: 3
+  files:
+    pay.js: |
+      function send({ amount, key }) {
+        if (!key) throw new Error("no key");
+        return cards.submit(amount, { idempotencyKey: key });
+      }
+      function handle(request) {
+        return send({ amount: request.amount, key: request.key });
+      }
+  edits:
+    - [a null test replaces the error, review, pay.js, 'if (!key) throw new Error("no key");', "", pay.js, "{ idempotencyKey: key }", "key ? { idempotencyKey: key } : {}"]
+    - [the error's text changes, passes, pay.js, "no key", "a key is required"]
 
 - id: a call without a timeout
   value: "timeout: none"
