@@ -28,7 +28,7 @@ from archlint.citations.related import (
 )
 from archlint.citations.signs import signs_of
 from archlint.citations.snapshots import folders_of, path_from_root, snapshot_of
-from archlint.citations.source_files import CodeFile, Unreadable, lines_only_in
+from archlint.citations.source_files import CodeFile, Unreadable, lines_gained
 from archlint.citations.spans import CodeSpan
 from archlint.citations.touched import EditedCitation, Touched, UnlocatedCitation, without_repeats
 from archlint.citations.watched_edits import drops_key, is_harmless
@@ -244,7 +244,7 @@ class CodeChange:
     def _added_lines(self, base: Locator) -> Iterator[str]:
         for path in (path for path in self.changed if path in base.served and language_of(path).suffixes):
             file = self.after(path)
-            yield from (file.lines[line] for line in lines_only_in(file, self.before(path)))
+            yield from (file.lines[line] for line in lines_gained(file, self.before(path)))
 
     def _may_touch(self, file: CodeFile, value: CitedValue, base: Locator) -> bool:
         """Return whether the change may edit the code of a citation, whose file is now `file`.

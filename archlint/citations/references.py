@@ -11,7 +11,7 @@ from archlint.citations.following import FollowedSpan, Follower
 from archlint.citations.locating import Locator
 from archlint.citations.signs import signs_of
 from archlint.citations.snapshots import FolderLister, Snapshot
-from archlint.citations.source_files import CodeFile, lines_only_in
+from archlint.citations.source_files import CodeFile, lines_gained
 from archlint.citations.spans import CodeSpan, extent_of
 from archlint.citations.touched import CodeVerdict, EditedCitation, edit_with
 from archlint.knowledge.words import word_set
@@ -127,8 +127,8 @@ class References:
 
 @lru_cache(maxsize=512)
 def _edited_functions(old: CodeFile, new: CodeFile) -> _FunctionNames:
-    before = _functions_at(lines_only_in(old, new), old)
-    after = _functions_at(lines_only_in(new, old), new)
+    before = _functions_at(lines_gained(old, new), old)
+    after = _functions_at(lines_gained(new, old), new)
     return _FunctionNames(before.defined | after.defined, before.called | after.called, before.words | after.words)
 
 

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 
 from archlint.citations.snapshots import Snapshot
-from archlint.citations.source_files import CodeFile, lines_only_in
+from archlint.citations.source_files import CodeFile
 from archlint.citations.spans import definition_around
 from archlint.source_code.retries.neighbours import FileNeighbours
 from archlint.source_code.retries.signs import has_retry_loop, has_sign
@@ -39,7 +39,7 @@ def _files_on_routes(old: CodeFile, new: CodeFile, neighbours: FileNeighbours) -
     files = {new.path} if neighbours.writes_near(new.path) else set()
     # No route passes through an interface, or a file that only creates the provider's client. But it may need them.
     files |= neighbours.writes_behind(new.path)
-    if not files and has_sign("payment provider", _text_of(new, lines_only_in(new, old))):
+    if not files and has_sign("payment provider", _text_of(new, _lines_only_in(new, old))):
         return neighbours.writes_using(new.path)
     return files
 
@@ -49,13 +49,19 @@ def _code_of(file: CodeFile) -> list[tuple[int, str]]:
     return [(file.indent(line), signature) for line, signature in enumerate(file.signatures) if signature]
 
 
+def _lines_only_in(file: CodeFile, other: CodeFile) -> list[int]:
+    """Return the lines of `file` whose code `other` doesn't have."""
+    kept = {"", *other.signatures}
+    return [line for line, signature in enumerate(file.signatures) if signature not in kept]
+
+
 def _text_of(file: CodeFile, lines: Iterable[int]) -> str:
     return "\n".join(file.lines[line] for line in lines)
 
 
 def _acts_from_afar(file: CodeFile, other: CodeFile) -> bool:
     """Return whether the lines that only `file` has may set the retries or the key of code that it doesn't call."""
-    edited = lines_only_in(file, other)
+    edited = _lines_only_in(file, other)
     code = _text_of(file, edited)
     if has_sign("retry setting", code) or has_word("retry setting", code) or has_sign("certain key", code):
         return True

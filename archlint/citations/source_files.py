@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import zlib
 from bisect import bisect_right
+from collections import Counter
 from collections.abc import Iterator
 from enum import StrEnum
 from functools import cache, cached_property
@@ -179,10 +180,10 @@ class CodeFile:
         return breaks
 
 
-def lines_only_in(file: CodeFile, other: CodeFile) -> list[int]:
-    """Return the lines of `file` whose code `other` doesn't have."""
-    kept = {"", *other.signatures}
-    return [line for line, signature in enumerate(file.signatures) if signature not in kept]
+def lines_gained(file: CodeFile, other: CodeFile) -> list[int]:
+    """Return the lines that `file` has more often than `other` does, at that indentation. Brackets alone don't count."""
+    gained = Counter(file.lines) - Counter(other.lines)
+    return [line for line, code in enumerate(file.lines) if code in gained and file.signatures[line].strip("(){}[]")]
 
 
 def _shortened(line: str) -> str:

@@ -127,14 +127,14 @@ class CitationChange:
         if self._finders[0].is_lost and is_missing(self._value, self._base):  # that gets its own line
             return [edit for edit in edits if not edit.still_holds]
         if not found:
-            return by_text() or edits or self._doubts(when_edited=False)
+            guessed = [edit for edit in edits if not edit.still_holds]
+            holding = [edit for edit in edits if edit.still_holds]
+            return [*holding, *(by_text() or guessed or self._doubts(when_edited=False))]
         query = found[0].found.queries[0]
         if shows_other_values(self._span_of(query), self._value, self._base.data, [finder.claim for finder in found]):
             return [*by_text(), *edits]
-        has_doubt = not all(edit.still_holds for edit in edits)
-        dropping = (
-            [edit for edit in by_text() if isinstance(edit, EditedCitation) and edit.drops_key] if has_doubt else []
-        )
+        settling = () if all(edit.still_holds for edit in edits) else by_text()
+        dropping = [edit for edit in settling if isinstance(edit, EditedCitation) and edit.drops_key]
         return dropping or [*edits, *self._edits_of_unread_uses(query, by_text)]
 
     def _without_guesses(self, by_text: Sequence[Touched]) -> Sequence[Touched]:

@@ -282,6 +282,30 @@
     - [the constant changes, noticed, shared/numbers.ts, "4000", "90000"]
     - [another constant changes, passes, shared/numbers.ts, "50", "60"]
 
+- id: two wrappers with the same line
+  value: "timeout: 4s"
+  line: 2
+  files:
+    quotes.py: |
+      def quote(api, symbol):
+          return api.get_json(symbol, timeout=4)
+    transport.py: |
+      class Transport:
+          def get_json(self, path, timeout):
+              return self.pool.open(
+                  path,
+                  timeout=timeout,
+              )
+
+          def get_text(self, path, timeout):
+              return self.pool.read(
+                  path,
+                  timeout=timeout,
+              )
+  edits:
+    - [the called one drops it, review, transport.py, "open(\n            path,\n            timeout=timeout,", "open(\n            path,"]
+    - [the other one drops it, passes, transport.py, "read(\n            path,\n            timeout=timeout,", "read(\n            path,"]
+
 - id: a key that is required
   value: "idempotency: {key: order_id}"
   line: 3
