@@ -21,12 +21,13 @@ from archlint.source_code.readers.outcomes import Happening
 
 _DEFINED = re.compile(r"\bdef (?:self\.)?(\w+)|(?<![.\w])(\w+)(?:<[^()]*>)?(?:\(|(?:: [^=()]*)? :?= )")
 """What a line may define, as in `def pay`, `pay(` or `PAY = `."""
+_CLASS = re.compile(r"\b(?:class|module) (\w+)")
 _CALLED = re.compile(r"(?<=\.)\w++|(?<!\w)\w++(?=[?!]?[(<])")
 _CONTAINER = re.compile(r"\s*(?:\w+ ){0,4}?(?:class|module|namespace|trait|interface|record|struct)\b|(?:const|var) \(")
 
 
 class _FunctionNames(NamedTuple):
-    """The names that some functions and constants may define, those that they may call, and all their words."""
+    """The names that some functions and their classes may define, those that they may call, and all their words."""
 
     defined: frozenset[str]
     called: frozenset[str]
@@ -140,7 +141,9 @@ def _functions_at(lines: Iterable[int], file: CodeFile) -> _FunctionNames:
     for line in lines:
         if line in block:
             continue
-        heads = [head for head in (line, *file.parents(line)) if not _CONTAINER.match(file.lines[head])] or [line]
+        around = [line, *file.parents(line)]
+        heads = [head for head in around if not _CONTAINER.match(file.lines[head])] or [line]
+        defined.update(name for head in around for name in _CLASS.findall(file.lines[head]))
         block = file.block(heads[-1])
         defined.update("".join(match) for head in heads[-2:] for match in _DEFINED.findall(file.lines[head])[:2])
         code += file.lines[block.start : block.stop]

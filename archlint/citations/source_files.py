@@ -181,7 +181,7 @@ class CodeFile:
 
 
 def lines_gained(file: CodeFile, other: CodeFile) -> list[int]:
-    """Return the lines that `file` has more often than `other` does, at that indentation. Brackets alone don't count."""
+    """Return the lines that `file` has more often than `other` does. Brackets alone don't count."""
     gained = Counter(file.lines) - Counter(other.lines)
     return [line for line, code in enumerate(file.lines) if code in gained and file.signatures[line].strip("(){}[]")]
 

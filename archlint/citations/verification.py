@@ -22,11 +22,6 @@ from archlint.source_code.syntax.nodes import UNVERIFIABLE, UnverifiableError
 from archlint.source_code.verifier import CodeQuery, Verifier
 
 _NOUNS = {"key": "key", "guard": "check", "number": "number"}
-_DOUBTS = {
-    "key": "archlint can't show that every attempt sends the same key",
-    "guard": "archlint can't follow the check's lookup, or find where its marker is saved",
-    "number": "the call may also get another number, or read it in another unit",
-}
 
 
 @dataclass(frozen=True, slots=True)
@@ -162,8 +157,9 @@ def _why_not_found(finder: ClaimFinder) -> str:
 def _why_unproven(checks: Mapping[ClaimFinder, EditOutcome], *, is_whole: bool) -> str:
     if not is_whole:
         return "the cited code also sets values that archlint doesn't read"
-    unproven = (finder.claim.kind for finder, check in checks.items() if check.standing is not Standing.HOLDS)
-    return next(map(_DOUBTS.__getitem__, unproven), "an edit since it was cited may have broken it")
+    unproven = (finder for finder, check in checks.items() if check.standing is not Standing.HOLDS)
+    reasons = (finder.verifier.read(finder.found.queries[0])[0].why_unproven for finder in unproven)
+    return next(reasons, "an edit since it was cited may have broken it")
 
 
 def _faults(finder: ClaimFinder, check: EditOutcome | None, locator: Locator) -> Iterator[CodeVerdict]:

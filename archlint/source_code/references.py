@@ -30,7 +30,7 @@ from archlint.source_code.vocabulary import has_part, has_verb, has_word, is_nam
 
 
 class ChangedReference(NamedTuple):
-    """An edit that shows at `place` in the head. A trace covers it if it follows `definition` in either revision."""
+    """An edit that shows at `place` in the head. A trace covers it if it follows `definition` of the base."""
 
     definition: CodeDefinition | None
     place: CodeLine
@@ -56,6 +56,8 @@ class CitedCode:
         for old in self._difference.removed:
             if old is not home and old.name and (home.mentions(old.name) or self._imported_as(old)):
                 yield from self._edited_helper(old)
+            if old is not home and self._key is not None:
+                yield from self._edited_part_of_check(old)
             if old is not home and home.name and old.mentions(home.name):
                 yield from self._edited_caller(old)
         for new in self._difference.added:
@@ -151,6 +153,31 @@ class CitedCode:
                 yield ChangedReference(old, new.place)
         elif old.is_function and self._count_signs(new) < self._count_signs(old):
             yield ChangedReference(old, new.place)
+
+    def _edited_part_of_check(self, old: CodeDefinition) -> Iterator[ChangedReference]:
+        """Yield a helper that may save the field that is tested, or a method of a called class that raises less."""
+        home = self._home
+        is_in_called_class = any(map(home.mentions, old.module.classes)) and any(
+            _root_of(node) in old.module.classes for node in self._nodes if node.kind == "call"
+        )
+        is_used = old.is_function and home.mentions(old.owner or old.name)
+        may_mark = is_used and bool(self._tested_names) and all(map(old.mentions, self._tested_names))
+        new = self._successor(old) if old.is_function and (is_in_called_class or may_mark) else None
+        if new is None or has_same_statements(old.node, new.node):
+            return
+        if is_in_called_class and _count_throws(new) < _count_throws(old):
+            yield ChangedReference(None, new.place)  # a trace may follow it, without knowing that it is the check
+        elif may_mark:
+            yield ChangedReference(old, new.place)
+
+    @cached_property
+    def _tested_names(self) -> list[str]:
+        """Return the fields and texts of a cited check such as `order.state == "paid"`. A query has none."""
+        tests = (statement.children[0] for statement in self._statements if statement.kind == "if")
+        nodes = [node for test in tests for node in test.walk()]
+        if any(node.kind == "call" and len(node.children) > 1 for node in nodes):
+            return []
+        return [node.name.lstrip(":") for node in nodes if node.kind in ("member", "call", "text")]
 
     def _may_mean(self, use: SyntaxNode, definition: CodeDefinition, user: ParsedModule) -> bool:
         """Return whether a call or a name in the file `user` may mean a definition of that name."""
@@ -289,6 +316,10 @@ class CitedCode:
 def _is_common(name: str) -> bool:
     """Return whether many classes have a method of this name, as with `create`. It then needs its class or file."""
     return len(words_in(name)) == 1 and any(has_verb(kind, name) for kind in ("writes", "reads", "fetches", "sets"))
+
+
+def _count_throws(definition: CodeDefinition) -> int:
+    return sum((node.kind, node.name) == ("exit", "throw") for node in definition.node.walk())
 
 
 def _source_of(name: str, module: ParsedModule) -> str | None:

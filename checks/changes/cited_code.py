@@ -30,8 +30,8 @@ def cited_code_changed(code: ChangedCode) -> Iterator[FileFinding]:
     - The declared number is replaced by another.
     - The code of another safeguard is deleted or switched off.
 
-    archlint tries the value that the code now implies. It only warns if that adds a warning or an error. A refactoring
-    that keeps a verified value passes. Any other edit of cited code makes the verdict "Needs review".
+    archlint tries the value that the code now implies. It only warns if that adds a warning or an error. Most
+    refactoring passes. An edit that archlint can't verify makes the verdict "Needs review".
 
     Why it matters: the other checks trust the manifest. If it declares a safeguard that the code has lost, they pass a
     system that is at risk.

@@ -193,3 +193,16 @@ def test_a_value_that_doubles_on_each_line_ends(step):
     except UnverifiableError:
         standing = Standing.UNKNOWN
     assert standing is not Standing.BROKEN
+
+
+def test_a_count_that_a_loop_only_passes_on():
+    code = "def load(max_retries=2):\n    for attempt in range(max_retries):\n        pause(attempt)\n"
+    reader = NumberReader(3, is_duration=False, signs=("retr",), counts_first_attempt=True)
+    assert outcome_of("a.py", code, 1, (reader,), "pause", "wait").standing is Standing.HOLDS
+
+
+@pytest.mark.parametrize(("other", "standing"), [("'is_paid': True", Standing.HOLDS), ("'n': n", Standing.UNKNOWN)])
+def test_a_marker_must_be_among_the_fields_on_each_path(other, standing):
+    code = LOCKED.replace("is_paid=True", "{'is_paid': True}")
+    new = f"{{'is_paid': True}} if small else {{{other}, 'note': note}}"
+    assert outcome_of("a.py", code, 3, READERS["guard"], "{'is_paid': True}", new).standing is standing

@@ -97,7 +97,7 @@ class GuardEdit:
         new_tests = [
             test for test in tests if meaning_of(test) not in old_meanings and not self._is_error_of_claim(test)
         ]
-        if self._missing and new_tests:
+        if new_tests and (self._missing or self._has_lost_a_twin()):
             return self._with_other_lookup(new_tests)
         if new_tests and not set(tests).isdisjoint(self._kept):
             is_certain = is_main and not any(map(self._may_be_a_precaution, new_tests))
@@ -109,6 +109,11 @@ class GuardEdit:
         if not is_main or lost_a_side_test:
             return self._doubt(Happening.BYPASS, write.term)
         return EditOutcome(Standing.BROKEN, Happening.NO_CHECK, None, [write.term.place])
+
+    def _has_lost_a_twin(self) -> bool:
+        """Return whether one of two equal lookups is gone, so that the kept one may not be the cited one."""
+        meanings = {meaning_of(test) for test in self._check.tests}
+        return sum(meaning_of(test) in meanings for test in self._base.tests) > len(self._kept)
 
     def _is_error_of_claim(self, test: Term) -> bool:
         """Return whether a test only asks if an unchanged claim failed, which says nothing about duplicates."""

@@ -6,7 +6,7 @@ from collections.abc import Container, Sequence
 
 from archlint.source_code.readers.checks import DuplicateCheck, check_with
 from archlint.source_code.readers.guard_edits import GuardEdit
-from archlint.source_code.readers.key_uses import looked_up_keys
+from archlint.source_code.readers.key_uses import gets_any, looked_up_keys
 from archlint.source_code.readers.markers import is_claim, lookup_terms, may_write
 from archlint.source_code.readers.matching import paired
 from archlint.source_code.readers.outcomes import EditOutcome, Standing
@@ -52,6 +52,8 @@ def _argument_terms(calls: Sequence[Term]) -> list[Term]:
 
 
 class GuardReading:
+    why_unproven = "archlint can't follow the check's lookup, or find where its marker is saved"
+
     def __init__(self, check: DuplicateCheck) -> None:
         self.trace = check.trace
         self.step = check.writes[0]
@@ -64,8 +66,10 @@ class GuardReading:
         self.is_sent = True
         self.clarity = check.clarity
         self._check = check
-        # Without a certain marker, any of the writes may be what saves the key.
-        has_marker = self.check().standing is Standing.HOLDS and not check.has_guessed_markers
+        # Without a certain marker that gets the key, any of the writes may be what saves it.
+        saving = (*check.markers, *filter(may_write, check.queries))
+        is_key_saved = not self.keys or any(gets_any(self.keys, step, self.trace) for step in saving)
+        has_marker = is_key_saved and self.check().standing is Standing.HOLDS and not check.has_guessed_markers
         self.compared_steps: Sequence[Step] = [*check.queries, *check.markers, *(check.writes if has_marker else ())]
 
     def check(self) -> EditOutcome:

@@ -49,6 +49,7 @@ def with_other_uses(outcome: EditOutcome, reading: CodeReading, head: CodeTrace)
     findings = (
         (Happening.KEY_INPUTS, _edited_feeds(reading, write, pair)),
         (Happening.KEY_USE, list(_edited_uses(reading, write, spellings, pair))),
+        (Happening.KEY_USE, _new_writes_of_selected_fields(reading, pair)),
     )
     for happening, steps in findings:
         if steps:
@@ -69,12 +70,35 @@ def _edited_uses(reading: CodeReading, write: Step, keys: Container[int], pair: 
             if not any(labels <= _labels_of(keys, step, pair.head) for step in steps):
                 yield write
             continue
-        has_key = labels <= _labels_of(keys, new, pair.head) or _gets_owner_of(reading.keys, new)
+        gains_record = _gets_owner_of(reading.keys, new) and not _gets_owner_of(reading.keys, old)
+        has_key = gains_record or labels <= _labels_of(keys, new, pair.head)
         may_be_skipped = _always_precedes(old, reading.step, pair.base) and not _always_precedes(new, write, pair.head)
         if not has_key or may_be_skipped or not _settings(old, pair.base) <= _settings(new, pair.head):
             yield new
-    deletions = (step for step in pair.added if has_verb("unsets", step.term.name))
-    yield from (step for step in deletions if _labels_of(keys, step, pair.head))
+    deletions = _deletions(keys, pair.head)
+    if len(deletions) > len(_deletions(keys, pair.base)):
+        yield deletions[-1]
+
+
+def _deletions(keys: Container[int], trace: CodeTrace) -> list[Step]:
+    return [step for step in trace.steps if has_verb("unsets", step.term.name) and _labels_of(keys, step, trace)]
+
+
+def _new_writes_of_selected_fields(reading: CodeReading, pair: TracePair) -> list[Step]:
+    """Return the added writes of a field by which the lookup selects, as `state` in `find(state: "open")`."""
+    lookups = (term for term in reading.terms if term.kind == "call")
+    filters = (term for lookup in lookups for term in terms_in(lookup.arguments) if term.kind == "pair")
+    fields = {property_name(term.label) for term in filters if term.parts[1].kind in LITERALS}
+
+    def sets_field(step: Step) -> bool:
+        given = (step.term, *step.term.arguments, *(item for value in step.term.arguments for item in value.parts))
+        return any(term.kind == "pair" and property_name(term.label) in fields for term in given)
+
+    return [step for step in pair.added if _may_store(step) and sets_field(step)] if fields else []
+
+
+def gets_any(keys: Sequence[Term], step: Step, trace: CodeTrace) -> bool:
+    return bool(_labels_of({key.spelling for key in keys}, step, trace)) or _gets_owner_of(keys, step)
 
 
 def _may_store(step: Step) -> bool:

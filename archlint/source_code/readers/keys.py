@@ -86,6 +86,8 @@ def _is_key(passed: PassedValue) -> bool:
 class KeyReading(SentKey):
     """A key that can be compared with another revision."""
 
+    why_unproven = "archlint can't show that every attempt sends the same key"
+
     @cached_property
     def _recipe(self) -> Hashable:
         """Return what the key is built from, in a form that a refactoring doesn't change."""

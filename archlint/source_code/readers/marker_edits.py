@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 
 from archlint.source_code.readers.checks import DuplicateCheck
 from archlint.source_code.readers.markers import (
@@ -105,11 +105,20 @@ def _marked(marker: Step, check: DuplicateCheck) -> set[int]:
             return [value] if value.kind in ("collection", "number", "operation") or value.spelling in spellings else ()
         return () if term.kind == "member" or term.spelling in spellings else term.parts
 
-    terms = [term for part in marker.term.parts for term in part.walk(parts_of)]
+    terms = [term for part in marker.term.parts for term in _on_all_paths(part, parts_of)]
     names = (term for term in terms if term.kind in ("name", "member") and term.name[:1].isupper())
     constants = [term for term in names if not any(changing_terms(term, check.trace))]
     constants += (term for term in terms if term.kind in (*LITERALS, "template", "operation"))
     return {term.spelling for term in constants} | spellings.intersection(term.spelling for term in terms)
+
+
+def _on_all_paths(value: Term, parts_of: Callable[[Term], Sequence[Term]]) -> list[Term]:
+    """Return the terms in a value. Of a choice between two literals with fields, only those in both count."""
+    if value.kind != "choice" or any(part.kind != "collection" for part in value.parts):
+        return list(value.walk(parts_of))
+    first, second = (list(part.walk(parts_of)) for part in value.parts)
+    shared = {term.spelling for term in second}
+    return [term for term in first if term.spelling in shared]
 
 
 def _with_other_marker(old: Step, new: Step, check: DuplicateCheck, pair: TracePair) -> MarkerFault:

@@ -109,6 +109,8 @@ class NumberReader:
 class NumberReading:
     """The number that is `passed` to a `step`."""
 
+    why_unproven = "the call may also get another number, or read it in another unit"
+
     def __init__(self, reader: NumberReader, trace: CodeTrace, step: Step, passed: PassedValue) -> None:
         quantity = quantity_of(passed.value)
         assert quantity is not None
@@ -182,7 +184,7 @@ class NumberReading:
         ]
 
     def compare(self, head: CodeTrace) -> EditOutcome:
-        if any(step is self.step for step, _ in bounds_in(self.trace)):
+        if any(step is self.step and bound.labels == self._passed.labels for step, bound in bounds_in(self.trace)):
             return self._compare_bound(head)
         pair = paired(self.trace, head)
         step = pair.replacement(self.step, lambda new: bool(self._rivals(new, head)))

@@ -101,6 +101,8 @@ class CodeReading(Protocol):
     """The key that is sent or looked up, on each path. A number has none."""
     compared_steps: Sequence[Step]
     """The steps whose edits `compare` explains."""
+    why_unproven: str
+    """A clause for reports, which says what `check` can't show if its result is unknown."""
     signs: Sequence[str]
     """Parts of the names that code would have if the value moved there."""
 

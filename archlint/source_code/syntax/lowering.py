@@ -224,6 +224,9 @@ class Lowering:
         # Pointers, and C#'s `value!`, don't change a value.
         if len(operands) == 1 and (operator in ("&", "*") or (operator == "!" and raw.children[0].is_named)):
             return operands[0]
+        if operator in ("==", "!="):  # Ruby's `:paid` and `"paid"` name the same option, but aren't equal
+            pairs = zip(self.parts(raw), operands, strict=True)
+            operands = [self._lower_fragment(part) if part.type == "simple_symbol" else node for part, node in pairs]
         if operator == "is" and len(operands) == 2:
             return _matching(operands[0], operands[1])
         return _node("operation", raw, operands, _OPERATORS.get(operator, operator))

@@ -378,3 +378,86 @@
     - [the statement changes, passes, pay.ts, "select *", "select sku"]
     - [the statement names the key, review, pay.ts, "id = ${order.id}`;\n  await", "id = ${key}`;\n  await"]
     - [another function breaks too, blocks, pay.ts, "order.net + order.tax", "order.net + + * order.tax", pay.ts, ", { idempotencyKey: key }", ""]
+
+- id: a state that another class saves
+  value: "idempotency: {key: top_up_id}"
+  line: 3
+  files:
+    app/apply.rb: |
+      class Apply
+        def call(top_up)
+          return if top_up.state == "booked"
+          Book.call(top_up)
+          wallet.credit(top_up.amount)
+        end
+      end
+    lib/ledger/booking.rb: |
+      class Book
+        def self.call(entry)
+          entry.update!(state: :booked, booked_at: Time.current)
+        end
+
+        def self.describe(entry)
+          entry.title
+        end
+      end
+  edits:
+    - [the state is compared with a symbol, noticed, app/apply.rb, '"booked"', ":booked"]
+    - [the state is only sometimes saved, noticed, lib/ledger/booking.rb, "Time.current)", "Time.current) if entry.large?"]
+    - [another method changes, passes, lib/ledger/booking.rb, "entry.title", "entry.name"]
+
+- id: a claim by state
+  value: "idempotency: {key: bill_id}"
+  line: 2
+  files:
+    collect.py: |
+      def collect(bill):
+          attempt, created = Attempt.objects.get_or_create(bill=bill.id, state="open")
+          if not created:
+              return
+          cards.submit(attempt.id)
+  edits:
+    - [the state is overwritten, review, collect.py, "    cards.", "    history.last().update(state='failed')\n    cards."]
+    - [another field is written, passes, collect.py, "    cards.", "    history.last().update(note='sent')\n    cards."]
+
+- id: a class that raises for a duplicate
+  value: "idempotency: {key: bill_id}"
+  line: 4
+  files:
+    app/bill.rb: |
+      class Bill
+        def call(bill)
+          Once.around do
+            Once.register(bill.id)
+            mailer.deliver(bill)
+          end
+        end
+      end
+    lib/support/guarding.rb: |
+      class Once
+        def self.settle(ids)
+          raise Repeated if store.taken?(ids)
+          store.take(ids)
+        end
+      end
+  edits:
+    - [it only reports the duplicate, review, lib/support/guarding.rb, "raise Repeated", "alert(ids)"]
+    - [it counts too, passes, lib/support/guarding.rb, "    store.take(", "    @count += 1\n    store.take("]
+
+- id: the second of two equal lookups
+  value: "idempotency: {key: cart_id}"
+  line: 6
+  files:
+    order.py: |
+      def place(pk, has_coupon):
+          if has_coupon:
+              if not Cart.objects.select_for_update().filter(pk=pk).first():
+                  return
+          cart = Cart.objects.select_for_update().filter(pk=pk).first()
+          if not cart:
+              return
+          orders.create(pk)
+          Cart.objects.delete(pk)
+  edits:
+    - [a helper takes the lock, review, order.py, "cart = Cart.objects.select_for_update()", "cart = locked_carts()"]
+    - [the lock goes, noticed, order.py, "cart = Cart.objects.select_for_update()", "cart = Cart.objects"]
