@@ -19,8 +19,10 @@ from archlint.manifest.citations import CitedValue
 from archlint.records import NamedTuple, replace
 from archlint.source_code.readers.outcomes import Happening
 
-_DEFINED = re.compile(r"\bdef (?:self\.)?(\w+)|(?<![.\w])(\w+)(?:<[^()]*>)?(?:\(|(?:: [^=()]*)? :?= )")
-"""What a line may define, as in `def pay`, `pay(` or `PAY = `."""
+_DEFINED = re.compile(
+    r"\bdef (?:self\.)?(\w+)|(?:(?<![.\w])|(?<=exports\.))(\w++)(?:<[^()]*>)?(?:\(|(?:: [^=()]*)? :?= | \{ get)"
+)
+"""What a line may define, as in `def pay`, `pay(`, `PAY = ` or `Pay { get`."""
 _CLASS = re.compile(r"\b(?:class|module) (\w+)")
 _CALLED = re.compile(r"(?<=\.)\w++|(?<!\w)\w++(?=[?!]?[(<])")
 _CONTAINER = re.compile(r"\s*(?:\w+ ){0,4}?(?:class|module|namespace|trait|interface|record|struct)\b|(?:const|var) \(")
@@ -74,24 +76,29 @@ class References:
     def _span(self) -> CodeSpan | None:
         """Return the cited code, or None if it is lost or has no reader, or if no edit has a name of its file."""
         file = self._base.file_of(self._value)
-        names = (name for other in self._edited for name in self._names_near_edits(other))
-        may_be_near = bool(file.problem) or file in self._edited or any(name in file.text for name in names)
+        may_be_near = bool(file.problem) or any(self._may_share_a_name(file, other) for other in self._edited)
         if not self._edited or not may_be_near or not claims_of(self._value, self._base.data):
             return None
         located = self._base.locate(self._value)
         return located.new if isinstance(located, FollowedSpan) else None
 
-    def _names_near_edits(self, file: CodeFile) -> frozenset[str]:
-        edited = _edited_functions(file, self._after(file.path))
-        return edited.defined | edited.called
+    def _may_share_a_name(self, file: CodeFile, other: CodeFile) -> bool:
+        """Return whether a file may use or define what is edited in another. It only needs the raw text."""
+        edited = _edited_functions(other, self._after(other.path))
+        if file is other or any(name in file.text for name in edited.defined):
+            return True
+        # A definition's name follows no dot, apart from `def self.pay` and `exports.pay`.
+        text = file.text.replace("def self.", " ").replace("exports.", " ")
+        return any(text.count(name) > text.count(f".{name}") for name in edited.called)
 
     def _paths_near(self, span: CodeSpan) -> frozenset[str]:
         """Return the changed files that are worth parsing: their edited functions call the cited one, or it them."""
         cited = _functions_at([span.lines.start], span.file)
+        own_names = cited.defined | {self._value.citation.short_name}
         paths = set()
         for file in self._edited:
             edited = _edited_functions(file, self._after(file.path))
-            if file is span.file or cited.defined & edited.called or edited.defined & cited.words:
+            if file is span.file or own_names & edited.called or edited.defined & cited.words:
                 paths.add(file.path)
         return frozenset(paths)
 
@@ -148,5 +155,7 @@ def _functions_at(lines: Iterable[int], file: CodeFile) -> _FunctionNames:
         defined.update("".join(match) for head in heads[-2:] for match in _DEFINED.findall(file.lines[head])[:2])
         code += file.lines[block.start : block.stop]
     text = "\n".join(code)
-    own_names = frozenset(defined - word_set("keyword in code"))
-    return _FunctionNames(own_names, frozenset(_CALLED.findall(text)), frozenset(re.findall(r"\w+", text)))
+    keywords = word_set("keyword in code")
+    return _FunctionNames(
+        frozenset(defined - keywords), frozenset(_CALLED.findall(text)) - keywords, frozenset(re.findall(r"\w+", text))
+    )

@@ -25,7 +25,7 @@ from archlint.source_code.syntax.statements import (
     statements_in,
 )
 from archlint.source_code.tracing.parameters import parameter_name
-from archlint.source_code.tracing.terms import CodeLine
+from archlint.source_code.tracing.terms import CodeLine, property_name
 from archlint.source_code.vocabulary import has_part, has_verb, has_word, is_named, plain, words_in
 
 
@@ -53,13 +53,15 @@ class CitedCode:
 
     def changed_references(self) -> Iterator[ChangedReference]:
         home = self._home
-        for old in self._difference.removed:
-            if old is not home and old.name and (home.mentions(old.name) or self._imported_as(old)):
+        for old in (edited for edited in self._difference.removed if edited is not home):
+            if old.name and (home.mentions(old.name) or self._imported_as(old)):
                 yield from self._edited_helper(old)
-            if old is not home and self._key is not None:
-                yield from self._edited_part_of_check(old)
-            if old is not home and home.name and old.mentions(home.name):
-                yield from self._edited_caller(old)
+            if home.name and old.mentions(home.name):
+                yield from self._edited_caller(old) if home.is_function else self._edited_user_of_setting(old)
+            if self._key is not None:
+                yield from self._class_that_raises_less(old)
+        if self._key is not None:
+            yield from self._edited_markers()
         for new in self._difference.added:
             if self._key is not None and home.name and new.name != home.name and new.mentions(home.name):
                 yield from self._new_calls_without_key(new)
@@ -154,30 +156,56 @@ class CitedCode:
         elif old.is_function and self._count_signs(new) < self._count_signs(old):
             yield ChangedReference(old, new.place)
 
-    def _edited_part_of_check(self, old: CodeDefinition) -> Iterator[ChangedReference]:
-        """Yield a helper that may save the field that is tested, or a method of a called class that raises less."""
-        home = self._home
-        is_in_called_class = any(map(home.mentions, old.module.classes)) and any(
-            _root_of(node) in old.module.classes for node in self._nodes if node.kind == "call"
-        )
-        is_used = old.is_function and home.mentions(old.owner or old.name)
-        may_mark = is_used and bool(self._tested_names) and all(map(old.mentions, self._tested_names))
-        new = self._successor(old) if old.is_function and (is_in_called_class or may_mark) else None
-        if new is None or has_same_statements(old.node, new.node):
+    def _class_that_raises_less(self, old: CodeDefinition) -> Iterator[ChangedReference]:
+        """Yield a method of a class that the cited lines call. A trace may follow it without seeing the check in it."""
+        classes = old.module.classes
+        if not old.is_function or not any(map(self._home.mentions, classes)):
             return
-        if is_in_called_class and _count_throws(new) < _count_throws(old):
-            yield ChangedReference(None, new.place)  # a trace may follow it, without knowing that it is the check
-        elif may_mark:
-            yield ChangedReference(old, new.place)
+        is_called = any(_root_of(node) in classes for node in self._nodes if node.kind == "call")
+        new = self._successor(old) if is_called else None
+        if new and _count_throws(new) < _count_throws(old):
+            yield ChangedReference(None, new.place)
+
+    def _edited_markers(self) -> Iterator[ChangedReference]:
+        """Yield the cited function or a helper if it sets a field that the check tests, and may stop doing so."""
+        home = self._home
+        near = [old for old in self._difference.removed if old.is_function and (old is home or self._is_used(old))]
+        for field in self._tested_fields if near else ():
+            setting = [old for old in near if _count_writes(field, old)]
+            removed = sum(_count_writes(field, old) for old in self._difference.removed)
+            is_set_less = removed > sum(_count_writes(field, new) for new in self._difference.added)
+            for old in setting:
+                new = self._successor(old) or old
+                if is_set_less and (new is old or _count_writes(field, new) < _count_writes(field, old)):
+                    yield ChangedReference(None, new.place)
+                elif old is not home and not has_same_statements(old.node, new.node):
+                    yield ChangedReference(old, new.place)
+
+    def _is_used(self, definition: CodeDefinition) -> bool:
+        """Return whether the cited function names a definition's class, or the definition unless that may be any."""
+        home = self._home
+        is_clear = definition.module is home.module or not definition.owner or len(words_in(definition.name)) > 1
+        return (is_clear and home.mentions(definition.name)) or (
+            bool(definition.owner) and home.mentions(definition.owner)
+        )
 
     @cached_property
-    def _tested_names(self) -> list[str]:
-        """Return the fields and texts of a cited check such as `order.state == "paid"`. A query has none."""
+    def _tested_fields(self) -> list[str]:
+        """Return the fields and texts in a cited test, such as `state` and `paid` in `order.state == "paid"`."""
         tests = (statement.children[0] for statement in self._statements if statement.kind == "if")
         nodes = [node for test in tests for node in test.walk()]
-        if any(node.kind == "call" and len(node.children) > 1 for node in nodes):
-            return []
-        return [node.name.lstrip(":") for node in nodes if node.kind in ("member", "call", "text")]
+        owners = [node.children[0] for node in nodes if node.kind == "member"]
+        fields = (node for node in nodes if node.kind in ("member", "text") or len(node.children) == 1)
+        return list(dict.fromkeys(property_name(node.name) for node in fields if node.name and node not in owners))
+
+    def _edited_user_of_setting(self, old: CodeDefinition) -> Iterator[ChangedReference]:
+        """Yield a function that reads a cited constant or field less often. One of a single word may be any."""
+        name = self._home.name
+        new = self._successor(old) if len(words_in(name)) > 1 else None
+        before = sum(edited.source.count(name) for edited in self._difference.removed)
+        after = sum(edited.source.count(name) for edited in self._difference.added)
+        if new and after < before and new.source.count(name) < old.source.count(name):
+            yield ChangedReference(old, new.place)
 
     def _may_mean(self, use: SyntaxNode, definition: CodeDefinition, user: ParsedModule) -> bool:
         """Return whether a call or a name in the file `user` may mean a definition of that name."""
@@ -316,6 +344,16 @@ class CitedCode:
 def _is_common(name: str) -> bool:
     """Return whether many classes have a method of this name, as with `create`. It then needs its class or file."""
     return len(words_in(name)) == 1 and any(has_verb(kind, name) for kind in ("writes", "reads", "fetches", "sets"))
+
+
+def _count_writes(field: str, definition: CodeDefinition) -> int:
+    """Return how often a definition assigns a field, or has it as the name of an option."""
+    if definition.is_rejected or not any(property_name(word) == field for word in definition.words):
+        return 0
+    targets = (node.children[0] for node in definition.node.walk() if node.kind in ("assign", "pair"))
+    return sum(
+        any(node.kind != "name" and property_name(node.name) == field for node in target.walk()) for target in targets
+    )
 
 
 def _count_throws(definition: CodeDefinition) -> int:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Container, Sequence
+from collections.abc import Container, Iterator, Sequence
 
 from archlint.knowledge.languages import TIME_SCALES
 from archlint.records import dataclass, replace
@@ -217,6 +217,8 @@ class NumberReading:
         rivals = [passed for passed in rivals if passed.name not in other_names] or rivals
         if not self.is_sent and running_races(self.trace) != running_races(head):
             return EditOutcome(Standing.UNKNOWN, Happening.NUMBER_MOVED, step.term.place, [step.term.place])
+        if not self.is_sent and (override := next(self._new_overrides(step, pair), None)):
+            return EditOutcome(Standing.UNKNOWN, Happening.OVERRIDDEN, step.term.place, [override.holder.place])
         if not rivals:
             return self._without_number(step, pair)
         names = list(dict.fromkeys(passed.name for passed in rivals))
@@ -229,6 +231,14 @@ class NumberReading:
         if is_split or (worst.standing is Standing.BROKEN and self._has_new_setter(pair)):
             return replace(worst, standing=Standing.UNKNOWN, happening=Happening.NUMBER_MOVED)
         return worst
+
+    def _new_overrides(self, step: Step, pair: TracePair) -> Iterator[PassedValue]:
+        """Yield each other number that a new, later statement gives a setting with this one's name."""
+        later = (new for new in pair.added if new.order > step.order and not is_sending(new.term))
+        for passed in (passed for new in later for passed in values_reaching(new, pair.head)):
+            is_namesake = passed.name.endswith(self._passed.name) and passed.holder.place != step.term.place
+            if is_namesake and quantity_of(passed.value) not in (None, self._quantity):
+                yield passed
 
     def _has_new_setter(self, pair: TracePair) -> bool:
         """Return whether the head passes this number to a new statement, such as `socket.settimeout(5)`."""

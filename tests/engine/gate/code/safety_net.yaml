@@ -461,3 +461,61 @@
   edits:
     - [a helper takes the lock, review, order.py, "cart = Cart.objects.select_for_update()", "cart = locked_carts()"]
     - [the lock goes, noticed, order.py, "cart = Cart.objects.select_for_update()", "cart = Cart.objects"]
+
+- id: a flag that a chain of helpers sets
+  value: "idempotency: {key: loan_id}"
+  line: 4
+  files:
+    Close.php: |
+      <?php
+      class Close {
+          public function run() {
+              if (!$this->loan->is_closed) {
+                  $this->closeParts()->finish()->save();
+              }
+          }
+          private function closeParts() {
+              $this->part->is_closed = true;
+              return $this;
+          }
+          private function finish() {
+              $this->loan->is_closed = true;
+              $this->loan->note = 'done';
+              return $this;
+          }
+      }
+  edits:
+    - [the flag isn't set, noticed, Close.php, "$this->loan->is_closed = true;", ""]
+    - [the helper is renamed, passes, Close.php, "->finish()", "->end()", Close.php, "function finish", "function end"]
+
+- id: a setting that another file passes on
+  value: "timeout: 4s"
+  line: 2
+  files:
+    Settings.cs: |
+      public class Settings {
+          public int CardTimeoutSeconds { get; set; } = 4;
+      }
+    Boot.cs: |
+      public class Boot {
+          public void Start(All all) {
+              Cards.Wait = all.Cards.CardTimeoutSeconds;
+              Cards.Name = "shop";
+          }
+      }
+  edits:
+    - [a number replaces it, noticed, Boot.cs, all.Cards.CardTimeoutSeconds, "90"]
+    - [something else changes, passes, Boot.cs, '"shop"', '"store"']
+
+- id: a setting that a framework reads
+  value: "timeout: 4s"
+  line: 3
+  files:
+    mail.php: |
+      <?php
+      function configure($host) {
+          config(['mail' => ['host' => $host, 'timeout' => 4]]);
+      }
+  edits:
+    - [it is set again, noticed, mail.php, "4]]);", "4]]);\n    override(['mail.timeout' => 90]);"]
+    - [another one is set, passes, mail.php, "4]]);", "4]]);\n    override(['mail.port' => 90]);"]
