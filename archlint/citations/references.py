@@ -106,18 +106,26 @@ class References:
         self, span: CodeSpan, paths: frozenset[str], traced: Container[object], *, is_read: bool
     ) -> Iterator[tuple[Happening, tuple[str, int]]]:
         from archlint.citations.homes import codebase_of, difference_of
-        from archlint.source_code.references import CitedCode
+        from archlint.source_code.references import callers, helpers, safeguards
+        from archlint.source_code.references.cited_code import CitedCode
 
         before = codebase_of(self._base.timeline.files, self._base.timeline.folders)
         difference = difference_of(before, codebase_of(self._after, self._folders_after), paths)
         module = before.module(span.file.path)
         signs = [sign for claim in claims_of(self._value, self._base.data) for sign in signs_of(claim.path)]
+        searches = (
+            helpers.edited_imports,
+            helpers.edited_helpers,
+            callers.edited_users,
+            safeguards.lost_errors,
+            safeguards.edited_markers,
+        )
         for home in module.definitions_at(span.lines) if module else ():
             cited = CitedCode(home, span.lines, signs, declared_key(self._value, self._base.data), difference)
-            for reference in cited.changed_references():
+            for reference in (reference for search in searches for reference in search(cited)):
                 if reference.definition not in traced:
                     yield Happening.OVERRIDDEN, reference.place
-            for reference in () if is_read else cited.edited_key_statements():
+            for reference in () if is_read else safeguards.edited_key_statements(cited):
                 yield Happening.KEY_USE, reference.place
 
     def _doubt(self, span: CodeSpan, happening: Happening, place: tuple[str, int] | None) -> EditedCitation:

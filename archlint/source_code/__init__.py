@@ -12,7 +12,7 @@ Code is never run. It can hold secrets, so no text of it may reach a report or a
 A reader guesses, so a wrong guess must cost a review, and neither pass harm nor block:
 
 - `self_test.py` drops a reader that doesn't notice when the cited code is cut.
-- `readers/key_uses.py`, `untraced.py` and `references.py` ask about the edits that no reader explains.
+- `readers/key_uses.py`, `untraced.py` and `references/` ask about the edits that no reader explains.
 - `unparsed.py` decides whether a statement that the grammar rejects matters, and `budget.py` limits the work.
 - `call_outlines.py` passes the harmless edits of a call that is cited for having no safeguard.
 

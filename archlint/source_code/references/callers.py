@@ -1,0 +1,132 @@
+"""Finds the edits of the code that calls a cited function, or reads a cited setting."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterator, Sequence
+from functools import cached_property
+
+from archlint.source_code.entries import counterpart
+from archlint.source_code.references.cited_code import ChangedReference, CitedCode
+from archlint.source_code.syntax.modules import CodeDefinition
+from archlint.source_code.syntax.nodes import SyntaxNode
+from archlint.source_code.syntax.statements import assigned_names, exits_of, sources_of
+from archlint.source_code.tracing.parameters import parameter_name
+from archlint.source_code.vocabulary import is_named, words_in
+
+
+def edited_users(cited: CitedCode) -> Iterator[ChangedReference]:
+    home = cited.home
+    users = [old for old in cited.difference.removed if old is not home and home.name and old.mentions(home.name)]
+    if not home.is_function:
+        yield from _lost_reads(cited, users)
+        return
+    calls = _Calls(cited)
+    for old in users:
+        yield from calls.edited_in(old)
+    for new in cited.difference.added if cited.key is not None and home.name else ():
+        if new.name != home.name and new.mentions(home.name):
+            yield from calls.added_without_key(new)
+
+
+def _lost_reads(cited: CitedCode, users: Sequence[CodeDefinition]) -> Iterator[ChangedReference]:
+    """Yield each user that reads a cited constant or field less often. A name of one word may be any other."""
+    name = cited.home.name
+    before = sum(old.source.count(name) for old in cited.difference.removed)
+    after = sum(new.source.count(name) for new in cited.difference.added)
+    for old in users if after < before and len(words_in(name)) > 1 else ():
+        new = cited.successor(old)
+        if new and new.source.count(name) < old.source.count(name):
+            yield ChangedReference(old, new.place)
+
+
+class _Calls:
+    """The calls of a cited function."""
+
+    def __init__(self, cited: CitedCode) -> None:
+        self._cited = cited
+
+    def edited_in(self, old: CodeDefinition) -> Iterator[ChangedReference]:
+        """Yield each call that builds a needed argument differently, and a caller that ignores the result now."""
+        old_calls = self._calls_in(old)
+        new = self._cited.successor(old) if old_calls else None
+        if new is None:
+            return
+        known = {self._inputs_of(call, old) for call in old_calls}
+        calls = self._calls_in(new)
+        if not known <= {self._inputs_of(call, new) for call in calls}:  # a further call is no edit
+            edited = (call for call in calls if self._inputs_of(call, new) not in known)
+            yield from (ChangedReference(old, (new.module.path, call.line)) for call in edited)
+        if self._cited.key is not None and not _tests_of(old_calls, old) <= _tests_of(calls, new):
+            yield ChangedReference(old, (new.module.path, calls[0].line) if calls else new.place)
+
+    def added_without_key(self, new: CodeDefinition) -> Iterator[ChangedReference]:
+        """Yield a new call that passes null, the time or a random value where the key comes from."""
+        difference = self._cited.difference
+        old = counterpart(new, difference.after, difference.before, difference.paths)
+        calls = self._calls_without_key(new)
+        if len(calls) > (len(self._calls_without_key(old)) if old else 0):
+            yield ChangedReference(old, (new.module.path, calls[-1].line))
+
+    def _calls_without_key(self, caller: CodeDefinition) -> list[SyntaxNode]:
+        return [call for call in self._calls_in(caller) if any(map(_is_no_key, self._needed_arguments(call)))]
+
+    @property
+    def _parameters(self) -> Sequence[SyntaxNode]:
+        return self._cited.home.node.children[0].children
+
+    @cached_property
+    def _needed_names(self) -> set[str]:
+        """Return the variables that the value may be computed from."""
+        cited = self._cited
+        leaves = [node for node in cited.nodes if node.line in cited.lines and node.kind == "name"]
+        spreads = [node for node in cited.nodes if node.kind == "spread"]
+        nodes = [*cited.settings, *spreads] if cited.settings else leaves
+        return {node.name for node in sources_of(nodes, cited.home.node) if node.kind == "name"}
+
+    def _calls_in(self, caller: CodeDefinition) -> list[SyntaxNode]:
+        home = self._cited.home
+        namesakes = (node for node in caller.node.walk() if node.kind == "call" and node.name == home.name)
+        calls = [call for call in namesakes if self._cited.may_mean(call, home, caller.module)]
+        takes_any = any(parameter.kind in ("spread", "collection") for parameter in self._parameters)
+        return [call for call in calls if takes_any or len(_positional(call)) <= len(self._parameters)]
+
+    def _needed_arguments(self, call: SyntaxNode) -> list[SyntaxNode]:
+        """Return the arguments of a call that the value may be computed from."""
+        names = list(map(parameter_name, self._parameters))
+        needed = [any(node.name in self._needed_names for node in parameter.walk()) for parameter in self._parameters]
+        positional = [argument for argument, is_needed in zip(_positional(call), needed, strict=False) if is_needed]
+        pairs = (argument for argument in call.children[1:] if argument.kind == "pair")
+        unneeded = {name for name, is_needed in zip(names, needed, strict=True) if not is_needed}
+        named = [pair.children[1] for pair in pairs if pair.children[0].name not in unneeded]
+        return [*positional, *named] if any(needed) else []
+
+    def _inputs_of(self, call: SyntaxNode, caller: CodeDefinition) -> frozenset[str]:
+        """Return the names and literals behind the needed arguments, without the caller's own variables."""
+        variables = {name for node in caller.node.walk() for name in assigned_names(node)}
+        sources = sources_of(self._needed_arguments(call), caller.node)
+        return frozenset(node.name for node in sources if node.kind != "name" or node.name not in variables) - {""}
+
+
+def _tests_of(calls: Sequence[SyntaxNode], caller: CodeDefinition) -> set[Hashable]:
+    """Return the operators and exits of each branch on the result of these calls."""
+
+    def has_call(node: SyntaxNode) -> bool:
+        return any(part in calls for part in node.walk())
+
+    results = {name for node in caller.node.walk() for name in assigned_names(node) if has_call(node)}
+    tests: set[Hashable] = set()
+    for test, *arms in (node.children for node in caller.node.walk() if node.kind == "if"):
+        if has_call(test) or any(node.kind == "name" and node.name in results for node in test.walk()):
+            operators = tuple(node.name for node in test.walk() if node.kind == "operation")
+            tests.add((operators, *(tuple(exits_of(arm)) for arm in arms)))
+    return tests
+
+
+def _positional(call: SyntaxNode) -> list[SyntaxNode]:
+    return [argument for argument in call.children[1:] if argument.kind != "pair"]
+
+
+def _is_no_key(argument: SyntaxNode) -> bool:
+    calls = [(node.name, node.children[0].name) for node in argument.walk() if node.kind == "call"]
+    is_generated = any(is_named("random", *call) or is_named("clock", *call) for call in calls)
+    return is_generated or (argument.kind, argument.name) == ("constant", "null")

@@ -1,0 +1,98 @@
+"""What cited lines set, call and depend on, from their syntax alone."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Sequence
+from functools import cached_property
+
+from archlint.records import NamedTuple
+from archlint.source_code.entries import counterpart
+from archlint.source_code.syntax.differences import CodeDifference
+from archlint.source_code.syntax.modules import CodeDefinition, ParsedModule
+from archlint.source_code.syntax.nodes import SyntaxNode
+from archlint.source_code.syntax.statements import own_nodes, statements_at
+from archlint.source_code.tracing.terms import CodeLine
+from archlint.source_code.vocabulary import has_verb, plain, words_in
+
+_COMMON_VERBS = ("writes", "reads", "fetches", "sets")
+
+
+class ChangedReference(NamedTuple):
+    """An edit that shows at `place` in the head. A trace covers it if it follows `definition` of the base."""
+
+    definition: CodeDefinition | None
+    place: CodeLine
+
+
+class CitedCode:
+    """The `lines` of `home` that set a value, whose typical names contain one of `signs`. May raise UNVERIFIABLE.
+
+    `key` is the name that the manifest gives the key of a safeguard, and None for any other value.
+    """
+
+    def __init__(
+        self, home: CodeDefinition, lines: range, signs: Sequence[str], key: str | None, difference: CodeDifference
+    ) -> None:
+        self.home = home
+        self.lines = lines
+        self.key = key
+        self.difference = difference
+        self._signs = tuple(map(plain, signs))
+
+    @cached_property
+    def statements(self) -> list[SyntaxNode]:
+        return statements_at(self.lines, self.home.node)
+
+    @cached_property
+    def nodes(self) -> list[SyntaxNode]:
+        return [node for statement in self.statements for node in own_nodes(statement)]
+
+    @property
+    def calls(self) -> list[SyntaxNode]:
+        return [node for node in self.nodes if node.kind == "call"]
+
+    @property
+    def tests(self) -> list[SyntaxNode]:
+        """Return the conditions of a cited check."""
+        return [node.children[0] for node in self.statements if node.kind == "if" and self.key is not None]
+
+    @cached_property
+    def settings(self) -> list[SyntaxNode]:
+        """Return the values that the cited lines set under a typical name, as `timeout=wait` does."""
+        cited = [node for node in self.nodes if node.line in self.lines]
+        pairs = (node for node in cited if node.kind == "pair" and any(map(self.has_sign, node.children[0].walk())))
+        setters = (node for node in cited if node.kind == "call" and self.has_sign(node))
+        return [value for node in (*pairs, *setters) for value in node.children[1:]]
+
+    def has_sign(self, node: SyntaxNode) -> bool:
+        return any(sign in plain(node.name) for sign in self._signs)
+
+    def successor(self, old: CodeDefinition) -> CodeDefinition | None:
+        return counterpart(old, self.difference.before, self.difference.after, self.difference.paths)
+
+    def may_mean(self, use: SyntaxNode, definition: CodeDefinition, user: ParsedModule) -> bool:
+        """Return whether a call or a name in the file `user` may mean a definition of that name."""
+        module = definition.module
+        receiver = use.children[0] if use.children else use
+        if receiver.kind == "name" and receiver.name in user.imports and not definition.owner:
+            # `stripe.NewClient` isn't the application's `NewClient`.
+            return module.path in self.difference.before.paths_for(user, receiver.name)
+        name = definition.name
+        is_common = len(words_in(name)) == 1 and any(has_verb(kind, name) for kind in _COMMON_VERBS)
+        if user is module or not is_common:
+            return True
+        # Many classes have a `create`, so the user must also name this one, its file or its interface.
+        text = user.text.lower().replace("_", "").replace("-", "")
+        owners = (definition.owner, stem_of(module.path), *module.bases.get(definition.owner, ()))
+        return any(owner and plain(owner) in text for owner in owners)
+
+
+def stem_of(path: str) -> str:
+    return posixpath.basename(path).partition(".")[0]
+
+
+def root_of(call: SyntaxNode) -> str:
+    """Return `http` for `http.post()`, and `fetch` for `fetch()`."""
+    receiver = call.children[0]
+    return call.name if receiver.kind == "empty" else receiver.name
