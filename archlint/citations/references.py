@@ -75,9 +75,10 @@ class References:
     @cached_property
     def _span(self) -> CodeSpan | None:
         """Return the cited code, or None if it is lost or has no reader, or if no edit has a name of its file."""
+        if not self._edited or not claims_of(self._value, self._base.data):
+            return None
         file = self._base.file_of(self._value)
-        may_be_near = bool(file.problem) or any(self._may_share_a_name(file, other) for other in self._edited)
-        if not self._edited or not may_be_near or not claims_of(self._value, self._base.data):
+        if not file.problem and not any(self._may_share_a_name(file, other) for other in self._edited):
             return None
         located = self._base.locate(self._value)
         return located.new if isinstance(located, FollowedSpan) else None
