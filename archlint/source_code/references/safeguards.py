@@ -52,9 +52,11 @@ def edited_markers(cited: CitedCode) -> Iterator[ChangedReference]:
 
 def _may_use(user: CodeDefinition, function: CodeDefinition) -> bool:
     """Return whether a definition names a function's class, or the function unless that is as common as `call`."""
-    if function.owner and user.mentions(function.owner):
+    # Each Go method names its own type, which doesn't mean that it calls all of the type's methods.
+    is_in_other_class = function.owner not in ("", user.owner)
+    if is_in_other_class and user.mentions(function.owner):
         return True
-    is_clear = function.module is user.module or not function.owner or len(words_in(function.name)) > 1
+    is_clear = function.module is user.module or not is_in_other_class or len(words_in(function.name)) > 1
     return is_clear and user.mentions(function.name)
 
 

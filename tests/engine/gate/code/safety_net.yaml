@@ -75,6 +75,38 @@
     - [the lookup logs, passes, postgres/refunds.go, "\treturn t.one", "\tt.logger.Debug(token)\n\treturn t.one"]
     - [the record gains a field, passes, refunds/refund.go, "\trefund.Idem", "\trefund.Note = claim.Note\n\trefund.Idem"]
 
+- id: a tested field that two methods of a type set
+  value: "idempotency: {key: parcel_id}"
+  line: 4
+  files:
+    parcels/ship.go: |
+      package parcels
+
+      func (d *Depot) Ship(ctx context.Context, parcel *Parcel) error {
+      	if parcel.Stage == Shipped {
+      		return nil
+      	}
+      	if err := d.carrier.CreateLabel(ctx, parcel); err != nil {
+      		return err
+      	}
+      	return d.finish(ctx, parcel)
+      }
+
+      func (d *Depot) Cancel(ctx context.Context, parcel *Parcel) error {
+      	parcel.Stage = Cancelled
+      	return d.store.Save(ctx, parcel)
+      }
+    parcels/stages.go: |
+      package parcels
+
+      func (d *Depot) finish(ctx context.Context, parcel *Parcel) error {
+      	parcel.Stage = Shipped
+      	return d.store.Update(ctx, parcel)
+      }
+  edits:
+    - [the called method loses the marker, noticed, parcels/stages.go, "\tparcel.Stage = Shipped\n", ""]
+    - [the other method changes, passes, parcels/ship.go, "\tparcel.Stage = Cancelled\n", "\tparcel.Stage = Cancelled\n\tparcel.Fee = 0\n"]
+
 - id: a key from a digest
   value: "idempotency: {key: order_id}"
   line: 6
