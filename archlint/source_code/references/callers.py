@@ -9,7 +9,7 @@ from archlint.source_code.entries import counterpart
 from archlint.source_code.references.cited_code import ChangedReference, CitedCode
 from archlint.source_code.syntax.modules import CodeDefinition
 from archlint.source_code.syntax.nodes import SyntaxNode
-from archlint.source_code.syntax.statements import assigned_names, exits_of, sources_of
+from archlint.source_code.syntax.statements import assigned_names, exits_of, shape_of, sources_of
 from archlint.source_code.tracing.parameters import parameter_name
 from archlint.source_code.vocabulary import is_named, words_in
 
@@ -46,7 +46,7 @@ class _Calls:
         self._cited = cited
 
     def edited_in(self, old: CodeDefinition) -> Iterator[ChangedReference]:
-        """Yield each call that builds a needed argument differently, and a caller that ignores the result now."""
+        """Yield each call that builds a needed argument differently, and a caller that uses the result differently."""
         old_calls = self._calls_in(old)
         new = self._cited.successor(old) if old_calls else None
         if new is None:
@@ -56,8 +56,12 @@ class _Calls:
         if not known <= {self._inputs_of(call, new) for call in calls}:  # a further call is no edit
             edited = (call for call in calls if self._inputs_of(call, new) not in known)
             yield from (ChangedReference(old, (new.module.path, call.line)) for call in edited)
+        place = (new.module.path, calls[0].line) if calls else new.place
         if self._cited.key is not None and not _tests_of(old_calls, old) <= _tests_of(calls, new):
-            yield ChangedReference(old, (new.module.path, calls[0].line) if calls else new.place)
+            yield ChangedReference(old, place)
+        is_returned = self._cited.key is None and any(node.kind == "exit" for node in self._cited.statements)
+        if is_returned and calls and _calculations_with(old_calls, old) != _calculations_with(calls, new):
+            yield ChangedReference(None, place)  # a reader may stop at a default, although its trace goes on
 
     def added_without_key(self, new: CodeDefinition) -> Iterator[ChangedReference]:
         """Yield a new call that passes null, the time or a random value where the key comes from."""
@@ -78,7 +82,8 @@ class _Calls:
     def _needed_names(self) -> set[str]:
         """Return the variables that the value may be computed from."""
         cited = self._cited
-        leaves = [node for node in cited.nodes if node.line in cited.lines and node.kind == "name"]
+        names = [node for node in cited.nodes if node.kind == "name"]
+        leaves = [node for node in names if node.line in cited.lines] or names  # a line of a query has no variable
         spreads = [node for node in cited.nodes if node.kind == "spread"]
         nodes = [*cited.settings, *spreads] if cited.settings else leaves
         return {node.name for node in sources_of(nodes, cited.home.node) if node.kind == "name"}
@@ -120,6 +125,12 @@ def _tests_of(calls: Sequence[SyntaxNode], caller: CodeDefinition) -> set[Hashab
             operators = tuple(node.name for node in test.walk() if node.kind == "operation")
             tests.add((operators, *(tuple(exits_of(arm)) for arm in arms)))
     return tests
+
+
+def _calculations_with(calls: Sequence[SyntaxNode], caller: CodeDefinition) -> set[Hashable]:
+    """Return each calculation with the result of these calls, such as `size() + 4`."""
+    operations = (node for node in caller.node.walk() if node.kind == "operation" and node.name in ("+", "-", "*", "/"))
+    return {shape_of(node) for node in operations if any(operand in calls for operand in node.children)}
 
 
 def _positional(call: SyntaxNode) -> list[SyntaxNode]:

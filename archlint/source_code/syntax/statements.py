@@ -35,7 +35,8 @@ def own_nodes(statement: SyntaxNode) -> Iterator[SyntaxNode]:
 
 def statements_at(lines: range, definition: SyntaxNode) -> list[SyntaxNode]:
     def is_there(node: SyntaxNode) -> bool:
-        return node.line in lines and node.kind not in ("block", "empty")
+        last_line = node.line + node.name.count("\n") if node.kind == "text" else node.line  # as in a long query
+        return node.line < lines.stop and lines.start <= last_line and node.kind not in ("block", "empty")
 
     return [statement for statement in statements_in(definition) if any(map(is_there, own_nodes(statement)))]
 

@@ -107,6 +107,53 @@
     - [the called method loses the marker, noticed, parcels/stages.go, "\tparcel.Stage = Shipped\n", ""]
     - [the other method changes, passes, parcels/ship.go, "\tparcel.Stage = Cancelled\n", "\tparcel.Stage = Cancelled\n\tparcel.Fee = 0\n"]
 
+- id: a line inside a claiming query
+  value: "idempotency: {key: letter_id}"
+  line: 5
+  files:
+    letters.py: |
+      def deliver(letter_id, text):
+          claimed = db.one("""
+              UPDATE letters SET stage = 'printing'
+               WHERE id = %s
+                 AND stage = 'waiting'
+           RETURNING stage
+          """, (letter_id,))
+          if not claimed:
+              return
+          printer.submit(text)
+    rounds.py: |
+      from letters import deliver
+
+      def run(letter):
+          deliver(letter.id, letter.text)
+  edits:
+    - [a failed claim only warns, noticed, letters.py, "        return\n", "        alerts.warn(letter_id)\n"]
+    - [the caller passes another ID, review, rounds.py, "letter.id,", "letter.batch_id,"]
+    - [the caller passes another text, passes, rounds.py, "letter.text", "letter.text.strip()"]
+    - [the write gets an option, passes, letters.py, "submit(text)", "submit(text, duplex=True)"]
+
+- id: a number that a function returns
+  value: "pool: 12"
+  line: 3
+  files:
+    Limits.java: |
+      class Limits {
+          int poolSize(Settings settings) {
+              return settings.find("pool").orElse(12);
+          }
+      }
+    Setup.java: |
+      class Setup {
+          void configure(Source source, Limits limits, Settings settings) {
+              source.setMaximumPoolSize(limits.poolSize(settings));
+              source.setName("main");
+          }
+      }
+  edits:
+    - [the caller adds to it, noticed, Setup.java, "poolSize(settings))", "poolSize(settings) + 4)"]
+    - [the caller changes something else, passes, Setup.java, '"main"', '"main" + 2']
+
 - id: a key from a digest
   value: "idempotency: {key: order_id}"
   line: 6
