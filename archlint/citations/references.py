@@ -20,7 +20,8 @@ from archlint.records import NamedTuple, replace
 from archlint.source_code.readers.outcomes import Happening
 
 _DEFINED = re.compile(
-    r"\bdef (?:self\.)?(\w+)|(?:(?<![.\w])|(?<=exports\.))(\w++)(?:<[^()]*>)?(?:\(|(?:: [^=()]*)? :?= | \{ get)"
+    r"\bdef (?:self\.)?(\w+)"
+    r"|(?:(?<![.\w])|(?<=exports\.))(\w++)(?:<[^()]{0,120}>)?(?:\(|(?:: [^=()]{0,120})? :?= | \{ get)"
 )
 """What a line may define, as in `def pay`, `pay(`, `PAY = ` or `Pay { get`."""
 _CLASS = re.compile(r"\b(?:class|module) (\w+)")
