@@ -9,7 +9,7 @@ from archlint.source_code.entries import counterpart
 from archlint.source_code.references.cited_code import ChangedReference, CitedCode
 from archlint.source_code.syntax.modules import CodeDefinition
 from archlint.source_code.syntax.nodes import SyntaxNode
-from archlint.source_code.syntax.statements import assigned_names, exits_of, shape_of, sources_of
+from archlint.source_code.syntax.statements import assigned_names, exits_of, shape_of, sources_of, variables_in
 from archlint.source_code.tracing.parameters import parameter_name
 from archlint.source_code.vocabulary import is_named, words_in
 
@@ -31,9 +31,11 @@ def edited_users(cited: CitedCode) -> Iterator[ChangedReference]:
 def _lost_reads(cited: CitedCode, users: Sequence[CodeDefinition]) -> Iterator[ChangedReference]:
     """Yield each user that reads a cited constant or field less often. A name of one word may be any other."""
     name = cited.home.name
+    if not users or len(words_in(name)) <= 1:
+        return
     before = sum(old.source.count(name) for old in cited.difference.removed)
     after = sum(new.source.count(name) for new in cited.difference.added)
-    for old in users if after < before and len(words_in(name)) > 1 else ():
+    for old in users if after < before else ():
         new = cited.successor(old)
         if new and new.source.count(name) < old.source.count(name):
             yield ChangedReference(old, new.place)
@@ -53,8 +55,9 @@ class _Calls:
             return
         known = {self._inputs_of(call, old) for call in old_calls}
         calls = self._calls_in(new)
-        if not known <= {self._inputs_of(call, new) for call in calls}:  # a further call is no edit
-            edited = (call for call in calls if self._inputs_of(call, new) not in known)
+        inputs = {call: self._inputs_of(call, new) for call in calls}
+        if not known <= set(inputs.values()):  # a further call is no edit
+            edited = (call for call in calls if inputs[call] not in known)
             yield from (ChangedReference(old, (new.module.path, call.line)) for call in edited)
         place = (new.module.path, calls[0].line) if calls else new.place
         if self._cited.key is not None and not _tests_of(old_calls, old) <= _tests_of(calls, new):
@@ -107,7 +110,7 @@ class _Calls:
 
     def _inputs_of(self, call: SyntaxNode, caller: CodeDefinition) -> frozenset[str]:
         """Return the names and literals behind the needed arguments, without the caller's own variables."""
-        variables = {name for node in caller.node.walk() for name in assigned_names(node)}
+        variables = variables_in(caller.node)
         sources = sources_of(self._needed_arguments(call), caller.node)
         return frozenset(node.name for node in sources if node.kind != "name" or node.name not in variables) - {""}
 

@@ -11,9 +11,9 @@ from archlint.source_code.entries import counterpart
 from archlint.source_code.syntax.differences import CodeDifference
 from archlint.source_code.syntax.modules import CodeDefinition, ParsedModule
 from archlint.source_code.syntax.nodes import SyntaxNode
-from archlint.source_code.syntax.statements import own_nodes, statements_at
+from archlint.source_code.syntax.statements import assigned_names, own_nodes, sources_of, statements_at
 from archlint.source_code.tracing.terms import CodeLine
-from archlint.source_code.vocabulary import has_verb, plain, words_in
+from archlint.source_code.vocabulary import has_verb, is_named, plain, words_in
 
 _COMMON_VERBS = ("writes", "reads", "fetches", "sets")
 
@@ -64,6 +64,20 @@ class CitedCode:
         pairs = (node for node in cited if node.kind == "pair" and any(map(self.has_sign, node.children[0].walk())))
         setters = (node for node in cited if node.kind == "call" and self.has_sign(node))
         return [value for node in (*pairs, *setters) for value in node.children[1:]]
+
+    @cached_property
+    def providers(self) -> list[SyntaxNode]:
+        """Return the calls and constants that compute the value, or answer the cited check."""
+        tests = self.tests
+        results = [node.children[1] for node in self.nodes if assigned_names(node) and node.line in self.lines]
+        # A check such as `if known.is_paid` depends on what loaded `known`.
+        tested = [node for test in tests for node in test.walk() if node.kind == "name"]
+        nodes = self.settings if self.settings and not tests else [*tests, *tested, *results]
+        sources = sources_of(nodes, self.home.node, has_records=False)
+        calls = [node for node in sources if node.kind == "call" and not is_named("same value", node.name)]
+        names = (node for node in sources if node.kind in ("name", "member"))
+        constants = [node for node in names if node.name.isupper() or node.name in self.home.module.imports]
+        return [*calls, *constants, *filter(self.has_sign, self.calls)]
 
     def has_sign(self, node: SyntaxNode) -> bool:
         return any(sign in plain(node.name) for sign in self._signs)

@@ -6,9 +6,7 @@ from collections.abc import Iterator
 
 from archlint.source_code.references.cited_code import ChangedReference, CitedCode, root_of, stem_of
 from archlint.source_code.syntax.modules import CodeDefinition, ParsedModule
-from archlint.source_code.syntax.nodes import SyntaxNode
-from archlint.source_code.syntax.statements import assigned_names, has_same_statements, sources_of
-from archlint.source_code.vocabulary import is_named
+from archlint.source_code.syntax.statements import has_same_statements
 
 
 def edited_imports(cited: CitedCode) -> Iterator[ChangedReference]:
@@ -40,7 +38,7 @@ def edited_helpers(cited: CitedCode) -> Iterator[ChangedReference]:
         if old is home or not old.name or not (aliases or home.mentions(old.name)):
             continue
         names = {old.name, *aliases}
-        uses = [node for node in _providers(cited) if node.name in names]
+        uses = [node for node in cited.providers if node.name in names]
         is_called = any(call.name in names for call in cited.calls)
         new = cited.successor(old) if uses or is_called else None
         if new is None:
@@ -61,20 +59,6 @@ def _imported_as(definition: CodeDefinition, user: ParsedModule) -> set[str]:
         for alias, imported in user.imports.items()
         if imported.name == definition.name or (is_default and definition.name == stem_of(imported.path))
     }
-
-
-def _providers(cited: CitedCode) -> list[SyntaxNode]:
-    """Return the calls and constants that compute the value, or answer the cited check."""
-    tests = cited.tests
-    results = [node.children[1] for node in cited.nodes if assigned_names(node) and node.line in cited.lines]
-    # A check such as `if known.is_paid` depends on what loaded `known`.
-    tested = [node for test in tests for node in test.walk() if node.kind == "name"]
-    nodes = cited.settings if cited.settings and not tests else [*tests, *tested, *results]
-    sources = sources_of(nodes, cited.home.node, has_records=False)
-    calls = [node for node in sources if node.kind == "call" and not is_named("same value", node.name)]
-    names = (node for node in sources if node.kind in ("name", "member"))
-    constants = [node for node in names if node.name.isupper() or node.name in cited.home.module.imports]
-    return [*calls, *constants, *filter(cited.has_sign, cited.calls)]
 
 
 def _count_signs(definition: CodeDefinition, cited: CitedCode) -> int:

@@ -14,6 +14,7 @@ from archlint.source_code.syntax.statements import (
     shape_of,
     sources_of,
     statements_in,
+    variables_in,
 )
 from archlint.source_code.tracing.terms import property_name
 from archlint.source_code.vocabulary import has_part, has_verb, has_word, plain, words_in
@@ -111,7 +112,7 @@ def _keys_of(cited: CitedCode) -> list[SyntaxNode]:
     values = (node for node in cited.nodes if node.kind in ("name", "member"))
     keys = [node for node in values if _is_named_like_key(node, cited.key or "")]
     sources = sources_of([*cited.settings, *keys], cited.home.node, has_records=False)
-    variables = {name for node in cited.home.node.walk() for name in assigned_names(node)}
+    variables = variables_in(cited.home.node)
     return [*keys, *(node for node in sources if node.kind == "name" and node.name in variables)]
 
 

@@ -81,6 +81,10 @@ def assigned_names(node: SyntaxNode) -> list[str]:
     return [item.name for item in items if item.kind == "name" and not is_named("error", item.name)]
 
 
+def variables_in(definition: SyntaxNode) -> set[str]:
+    return {name for node in definition.walk() for name in assigned_names(node)}
+
+
 def sources_of(nodes: Iterable[SyntaxNode], definition: SyntaxNode, *, has_records: bool = True) -> list[SyntaxNode]:
     """Return the nodes, their parts, and all that the definition assigns to the variables among them.
 
