@@ -193,7 +193,7 @@ class ClaimFinder:
         query = self.query_for(span)
         readings = verifier.read(query)
         places = {reading.place for reading in readings}
-        is_pinned = span.fingerprint == self._value.citation.fingerprint
+        is_pinned = span.has_fingerprint(self._value.citation.fingerprint)
         named = self.named_in(span.file.path, verifier) if self.claim.is_main and not is_pinned else []
         is_clear = bool(places) and all(reading.clarity for reading in readings)
         if is_clear and any(span.lines.start in found.lines for found in named):

@@ -88,7 +88,7 @@ def plain_home(value: CitedValue, locator: Locator, code: Codebase) -> CitedHome
     is_named = bool(citation.definition) and cited_name(homes[0]) == citation.definition
     if span and isinstance(located, FollowedSpan) and located.is_same:
         is_typical = not citation.definition and has_sign(span.signature, signs_of(value.paths[0]))
-        if span.fingerprint == citation.fingerprint or (is_typical and not citation.fingerprint):
+        if span.has_fingerprint(citation.fingerprint) or (is_typical and not citation.fingerprint):
             return CitedHome(homes[0], span.lines)
     if not is_named or citation.fingerprint:
         return None

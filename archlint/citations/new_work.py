@@ -11,13 +11,14 @@ from itertools import islice
 
 from archlint.citations.job_files import is_job_by_name
 from archlint.citations.pairing import unpaired
-from archlint.citations.source_files import STRING, CodeFile, Unreadable, decorators_start
+from archlint.citations.source_files import CodeFile, Unreadable, decorators_start
 from archlint.citations.spans import CodeSpan, extent_of, is_definition, overlap
 from archlint.citations.work_context import is_payment_service, is_request_option
 from archlint.knowledge.languages import Language
 from archlint.knowledge.parsing import rows_of
 from archlint.knowledge.words import word_set
 from archlint.records import NamedTuple
+from archlint.source_code.syntax.comments import STRING
 
 _MAX_LINE_LENGTH = 500
 """Longer lines are data or minified code."""

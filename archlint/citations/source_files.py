@@ -6,15 +6,15 @@ import re
 import zlib
 from bisect import bisect_right
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from enum import StrEnum
 from functools import cache, cached_property
 from itertools import accumulate
 
-from archlint.knowledge.grammars import grammar_of
-from archlint.knowledge.languages import Language, language_of
+from archlint.knowledge.languages import language_of
 from archlint.knowledge.words import word_list
 from archlint.manifest.text.decoding import decode_text
+from archlint.source_code.syntax.comments import STRING, Span, comment_spans, lexed_comments, without_spans
 
 MAX_BYTES = 1024 * 1024
 OPENING = "([{"
@@ -23,22 +23,9 @@ CLOSING = ")]}"
 _LAYOUT = b" \t\f\v'\"`\\"
 """What formatters change."""
 _TOKEN = re.compile(r"""\d[\d_]*(?:\.\d+)?\w*|\w+|[^\s'"`\\]""")
-STRING = r"""(?:"(?:[^"\\\n]+|\\.)*"?|'(?:[^'\\\n]+|\\.)*'?|`[^`\n]*`?)"""
-"""A string without its closing quote ends with its line, which keeps the search linear."""
-_LONG_STRING = r'''"""[\s\S]*?(?:"""|\Z)|''' + r"""'''[\s\S]*?(?:'''|\Z)"""
-_COMMENTS = {
-    "#": r"#(?<!\S#)(?![\[{]).*",  # not an attribute of PHP, nor an interpolation of Ruby
-    "//": r"//(?<![:\\]//).*",  # not a URL, nor the end of a regular expression
-    "--": r"--.*",
-    "/*": r"/\*(?<![\w*]/\*)[\s\S]*?(?:\*/|\Z)",  # not a glob
-    "<!--": r"<!--[\s\S]*?(?:-->|\Z)",
-    "=begin": r"=begin(?<![^\n]=begin)[\s\S]*?(?:\n=end|\Z)",
-}
 _GAP = re.compile(r"(?=[,)\]}])|(?<=[(\[{])|(?<=[)\]}])(?=\{|\.\w+\(|->|else|catch|finally|return)")
 """Where a line may be wrapped. An operator after a closing bracket continues the expression, so that is no gap."""
 _CHAINING = (".", "->")
-_DOCSTRING = '"""'
-_BEFORE_A_VALUE = "([{,=+%\\"
 _MAX_LOG_LINES = 30
 _MAX_LINE_LENGTH = 2000
 
@@ -71,7 +58,10 @@ class CodeFile:
     @cached_property
     def lines(self) -> list[str]:
         """Return the lines without comments and logging statements."""
-        code = _without_comments(self)
+        return self._lines_without(comment_spans(self.path, self.text))
+
+    def _lines_without(self, comments: Iterable[Span]) -> list[str]:
+        code = without_spans(self.text, comments)
         lines = (_without_logging(code) if self.language.is_source else code).split("\n")
         return lines if max(map(len, lines)) <= _MAX_LINE_LENGTH else list(map(_shortened, lines))
 
@@ -84,6 +74,12 @@ class CodeFile:
     def signatures(self) -> list[str]:
         """Return each line without whitespace, quotes and commas, for comparison. A line without code is empty."""
         return "\n".join(self.compact_lines).replace(",", "").split("\n")
+
+    @cached_property
+    def lexed_signatures(self) -> list[str]:
+        """Return the `signatures` as the lexer alone reads them. Stored fingerprints may be computed from these."""
+        lines = self._lines_without(lexed_comments(self.text, self.language))
+        return _without_layout("\n".join(lines)).replace(",", "").split("\n")
 
     @cached_property
     def distinct_lines(self) -> set[str]:
@@ -227,65 +223,6 @@ def _problem_with(content: bytes) -> Unreadable | None:
         return None
     text, problem = decode_text(content)  # UTF-16 has zeros too
     return Unreadable.BINARY if problem or "\0" in text else None
-
-
-def comment_starts(text: str, language: Language) -> set[int]:
-    """Return the index at which each comment or long string starts."""
-    return {match.start(2) for match in _code_until_comment(language).finditer(text) if match[2]}
-
-
-def _without_comments(file: CodeFile) -> str:
-    """Remove comments and docstrings, keeping their line breaks so that line numbers don't change."""
-    pattern = _code_until_comment(file.language)
-    has_docstrings = _DOCSTRING in file.language.comment_marks
-    parts = []
-    position = 0
-    while position < len(file.text):
-        match = pattern.match(file.text, position)
-        assert match is not None
-        code, comment_or_string = match.groups("")
-        position = match.end()
-        if comment_or_string.startswith("/*") and _is_in_literal(match, file):
-            position = match.start(2) + len("/*")
-            parts.append(f"{code}/*")
-        elif comment_or_string[:1] in ("'", '"') and not (has_docstrings and _starts_statement(match)):
-            parts.append(match[0])
-        else:
-            parts.append(code + "\n" * comment_or_string.count("\n"))
-    return "".join(parts)
-
-
-def _is_in_literal(match: re.Match[str], file: CodeFile) -> bool:
-    r"""Return whether a `/*` only seems to start a comment, as in `/\/*$/`. Only a parser knows that."""
-    follows_code = bool(match[1].rpartition("\n")[2].strip())
-    grammar = grammar_of(file.path) if follows_code and "\n" in match[2] else None
-    if grammar is None:
-        return False
-    from archlint.source_code.syntax.modules import parsed_module
-
-    return not parsed_module(file.path, file.text, grammar).has_comment_at(match.start(2))
-
-
-@cache
-def _code_until_comment(language: Language) -> re.Pattern[str]:
-    """Return a pattern with two groups: code with its short strings, and the comment or long string that ends it."""
-    marks = [mark for mark in language.comment_marks if mark in _COMMENTS]
-    ends = "|".join((_LONG_STRING, *(_COMMENTS[mark] for mark in marks)))
-    starts = re.escape("".join(mark[0] for mark in marks))
-    plain_code = rf"""[^"'`{starts}]+"""
-    short_string_or_character = rf"(?!{ends})(?:{STRING}|.)"
-    return re.compile(rf"((?:{plain_code}|{short_string_or_character})*)({ends}|\Z)")
-
-
-def _starts_statement(match: re.Match[str]) -> bool:
-    """Return whether a long string is a statement of its own, like a docstring, and not a value such as a query."""
-    string_start = match.start(2)
-    before = match.string[max(0, string_start - 200) : string_start]
-    _, _, same_line = before.rpartition("\n")
-    if same_line.strip():
-        return False
-    continues_expression = before.rstrip().endswith(tuple(_BEFORE_A_VALUE))
-    return not continues_expression
 
 
 def _without_logging(code: str) -> str:

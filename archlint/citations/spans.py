@@ -29,7 +29,12 @@ class CodeSpan:
     @property
     def fingerprint(self) -> str:
         """Return six hex digits that identify the code. Manifests store them, so they must never change."""
-        return f"{zlib.crc32(self.signature.encode()) & _FINGERPRINT_MASK:06x}"
+        return _fingerprint_of(self.signature)
+
+    def has_fingerprint(self, fingerprint: str) -> bool:
+        if not fingerprint or fingerprint == self.fingerprint:
+            return bool(fingerprint)
+        return fingerprint == _fingerprint_of("".join(self.file.lexed_signatures[self.lines.start : self.lines.stop]))
 
     @property
     def code_lines(self) -> list[int]:
@@ -42,6 +47,10 @@ class CodeSpan:
 
     def overlaps(self, other: CodeSpan) -> bool:
         return self.file.path == other.file.path and overlap(self.lines, other.lines)
+
+
+def _fingerprint_of(signature: str) -> str:
+    return f"{zlib.crc32(signature.encode()) & _FINGERPRINT_MASK:06x}"
 
 
 def overlap(lines: range, other: range) -> bool:
@@ -92,17 +101,23 @@ def cited_span(file: CodeFile, citation: CodeCitation) -> CodeSpan | None:
     """Return the code at the cited lines. With a fingerprint, return the nearest code that has it."""
     if not citation.fingerprint:
         return extent_of(file, range(citation.first - 1, citation.last)) if citation.first else None
+    lines = _fingerprinted_lines(file.signatures, citation) or _fingerprinted_lines(file.lexed_signatures, citation)
+    return span_of(file, lines) if lines and file.code_lines(lines) else None
+
+
+def _fingerprinted_lines(signatures: list[str], citation: CodeCitation) -> range | None:
     wanted = int(citation.fingerprint, 16)
     # A formatter may have wrapped the code since, so this doesn't rely on its extent.
-    most_lines = min(citation.last - citation.first + 2 * MAX_EXTENT, len(file.signatures))
-    starts = sorted(file.code_lines(range(len(file.signatures))), key=lambda line: abs(line + 1 - citation.first))
+    most_lines = min(citation.last - citation.first + 2 * MAX_EXTENT, len(signatures))
+    code_lines = (line for line, signature in enumerate(signatures) if signature)
+    starts = sorted(code_lines, key=lambda line: abs(line + 1 - citation.first))
     # From each start, nearest first, add lines to a running checksum until it matches. The total work is capped.
     for start in starts[: _MAX_COMPARED_RUNS // most_lines]:
         checksum = 0
-        for end, signature in enumerate(file.signatures[start : start + most_lines], start + 1):
+        for end, signature in enumerate(signatures[start : start + most_lines], start + 1):
             checksum = zlib.crc32(signature.encode(), checksum)
             if checksum & _FINGERPRINT_MASK == wanted:
-                return span_of(file, range(start, end))
+                return range(start, end)
     return None
 
 
@@ -114,4 +129,4 @@ def moved_span(file: CodeFile, citation: CodeCitation) -> CodeSpan | None:
     size = citation.last - citation.first + 1
     starts = file.code_lines(range(len(file.signatures)))[: _MAX_COMPARED_RUNS // size]
     spans = (extent_of(file, range(start, start + size)) for start in starts)
-    return next((span for span in spans if span and span.fingerprint == citation.fingerprint), None)
+    return next((span for span in spans if span and span.has_fingerprint(citation.fingerprint)), None)

@@ -100,7 +100,7 @@ def edit_with(verdict: CodeVerdict, value: CitedValue, span: CodeSpan, follower:
     evidence = verdict.evidence
     if evidence is None:
         return EditedCitation(value, span, followed, verdict=verdict)
-    if evidence.fingerprint == value.citation.fingerprint:
+    if evidence.has_fingerprint(value.citation.fingerprint):
         # A confirmation must differ from the citation, so it also covers the line above.
         start = max(evidence.file.code_lines(range(evidence.lines.start)), default=0)
         verdict = replace(verdict, evidence=span_of(evidence.file, range(start, evidence.lines.stop)))

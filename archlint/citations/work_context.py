@@ -6,10 +6,11 @@ import re
 from collections.abc import Iterator, Sequence
 from itertools import islice
 
-from archlint.citations.source_files import CLOSING, OPENING, STRING, CodeFile
+from archlint.citations.source_files import CLOSING, OPENING, CodeFile
 from archlint.citations.spans import definition_around
 from archlint.knowledge.words import word_set
 from archlint.name_words import words_of_name
+from archlint.source_code.syntax.comments import STRING
 
 _LINES_BEFORE = 30
 """How far back the start of a call or an object is searched."""

@@ -113,9 +113,9 @@ def comments_in(file: SourceFile) -> list[Comment]:
         return of_hcl.comments_of(file)
     language = language_of(file.name)
     if language.is_source and "//" in language.comment_marks:
-        from archlint.citations.source_files import comment_starts
+        from archlint.source_code.syntax.comments import comment_spans
 
-        return comments_starting_at(file, comment_starts(file.text, language))
+        return comments_starting_at(file, {start for start, _ in comment_spans(file.name, file.text)})
     return comments_of(file)
 
 

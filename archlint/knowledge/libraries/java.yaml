@@ -356,7 +356,7 @@ libraries:
     calls: topics
     stores: [kafka]
     reads: [source]
-    subscribes: [ProducerRecord<>, ProducerRecord]
+    subscribes: [ProducerRecord]
     veto_words: [.load(]
     settings:
       - {gives: publishes.acks, keys: [acks, ACKS_CONFIG], words: *acks, defaults: [{versions: "<3", value: 1}, {versions: ">=3", value: all}]}

@@ -59,17 +59,16 @@ def error_lines(raw: Node) -> list[int]:
     return sorted(lines)
 
 
-def _unparsed(raw: Node) -> SyntaxNode:
+def unparsed(raw: Node) -> SyntaxNode:
     text = text_of(raw)
     lines = enumerate(text.split("\n"), raw.start_point[0])
     words = (SyntaxNode("name", word, (), number) for number, line in lines for word in re.findall(r"\w+", line))
-    return SyntaxNode(
-        "unparsed", "".join(text.split()), tuple(words), min(error_lines(raw), default=raw.start_point[0])
-    )
+    line = min(error_lines(raw), default=raw.start_point[0])
+    return SyntaxNode("unparsed", "".join(text.split()), tuple(words), line, raw.start_byte)
 
 
 def _node(kind: str, raw: Node, children: Iterable[SyntaxNode] = (), name: str = "") -> SyntaxNode:
-    return SyntaxNode(kind, name, tuple(children), raw.start_point[0])
+    return SyntaxNode(kind, name, tuple(children), raw.start_point[0], raw.start_byte)
 
 
 def _tokens(raw: Node) -> list[str]:
@@ -102,7 +101,7 @@ class Lowering:
             return EMPTY
         # The build decides which code a directive such as `#if` keeps.
         if role == "directive" or (raw.has_error and self.is_rejected(raw)):
-            return _node("exit", raw, [_unparsed(raw)], role) if role in _EXITS else _unparsed(raw)
+            return _node("exit", raw, [unparsed(raw)], role) if role in _EXITS else unparsed(raw)
         if role in _EXITS:
             return _node("exit", raw, self._children(raw)[:1] or [EMPTY], role)
         if role in _CONTAINERS:
@@ -173,7 +172,7 @@ class Lowering:
         *owner, member = self.parts(raw)
         # C#'s `this` is a token, not a node.
         receiver = self.lower(owner[0]) if owner else _node("name", raw, name="self")
-        return _node("member", member, [receiver], last_name(member))
+        return SyntaxNode("member", last_name(member), (receiver,), member.start_point[0], raw.start_byte)
 
     def _lower_optional(self, raw: Node) -> SyntaxNode:
         """Lower C#'s `a?.b()`, whose grammar separates the receiver from the chain."""
@@ -253,7 +252,7 @@ class Lowering:
             return _node("exit", raw, arguments[:1] or [EMPTY], "throw")
         if callee.kind not in ("name", "member"):
             return _node("call", raw, [receiver if callee is EMPTY else callee, *arguments], "call")
-        call = SyntaxNode("call", callee.name, (receiver, *arguments), callee.line)
+        call = SyntaxNode("call", callee.name, (receiver, *arguments), callee.line, raw.start_byte)
         return _node("await", raw, [call]) if is_awaited else call
 
     def _lower_yield(self, raw: Node) -> SyntaxNode:

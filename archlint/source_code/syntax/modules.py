@@ -164,11 +164,6 @@ class ParsedModule:
         """Return the names of the classes that each class extends or includes, and of their namespaces."""
         return {name: re.findall(r"\w+", " ".join(declared.parents)) for name, declared in self.classes.items()}
 
-    def has_comment_at(self, index: int) -> bool:
-        start = len(self.text[:index].encode(errors="replace"))
-        raw = self.root.descendant_for_byte_range(start, start + 1)
-        return raw is not None and "comment" in raw.type
-
     def _find_mentions(self, name: str) -> list[CodeDefinition]:
         return [definition for definition in self.definitions if definition.mentions(name)]
 

@@ -26,7 +26,7 @@ UNVERIFIABLE = (UnverifiableError, RecursionError)
 
 @dataclass(frozen=True, slots=True, eq=False)
 class SyntaxNode:
-    """A construct that starts on `line`, counted from 0. A missing child is `EMPTY`.
+    """A construct that starts on `line`, counted from 0, and at the byte `start`. A missing child is `EMPTY`.
 
     kind                          name         children
     name, number, text, constant  its text
@@ -46,6 +46,8 @@ class SyntaxNode:
     catch                         error types  body, filter if any
     exit                          its role     value
     unparsed                      its text     its words, as names. `line` is where the grammar rejects it
+    class                         its name     bases, body. Only `whole_file.py` keeps classes and imports
+    import                        the module   the names, as texts such as `a as b`
 
     `template`, `collection`, `spread`, `await`, `block`, `switch` and `opaque` only have children.
     """
@@ -54,6 +56,7 @@ class SyntaxNode:
     name: str = ""
     children: tuple[SyntaxNode, ...] = ()
     line: int = 0
+    start: int = 0
 
     def walk(self) -> Iterator[SyntaxNode]:
         pending = [self]

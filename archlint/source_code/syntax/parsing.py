@@ -9,7 +9,7 @@ from tree_sitter import Language, Node, Parser, Tree
 
 from archlint.knowledge.grammars import Grammar
 
-_last_parsed: dict[str, tuple[bytes, Tree]] = {}
+_last_parsed: dict[tuple[str, Grammar], tuple[bytes, Tree]] = {}
 _REMEMBERED_FILES = 16
 
 
@@ -21,13 +21,14 @@ def language_for(grammar: Grammar) -> Language:
 def parse(path: str, code: bytes, grammar: Grammar) -> Node:
     """Return the root of a file's tree. Of its second revision, only the part that differs is parsed."""
     parser = Parser(language_for(grammar))
-    tree = parser.parse(code, _edited(*_last_parsed.pop(path), code)) if path in _last_parsed else None
+    key = path, grammar
+    tree = parser.parse(code, _edited(*_last_parsed.pop(key), code)) if key in _last_parsed else None
     if tree is None or tree.root_node.has_error:  # recovery from an error depends on the old tree
         tree = parser.parse(code)
     if len(_last_parsed) >= _REMEMBERED_FILES:
         _last_parsed.clear()
     if not tree.root_node.has_error:
-        _last_parsed[path] = code, tree
+        _last_parsed[key] = code, tree
     return tree.root_node
 
 

@@ -37,8 +37,11 @@ def token_hashes(root: Node, lowering: Lowering) -> dict[int, int]:
 
 
 def _has_meaning(raw: Node) -> bool:
-    is_docstring = raw.type == "expression_statement" and raw.child_count == 1 and raw.children[0].type == "string"
-    return raw.type not in _PUNCTUATION and "comment" not in raw.type and not is_docstring
+    return raw.type not in _PUNCTUATION and "comment" not in raw.type and not is_docstring(raw)
+
+
+def is_docstring(raw: Node) -> bool:
+    return raw.type == "expression_statement" and raw.child_count == 1 and raw.children[0].type == "string"
 
 
 def statement_hashes(definition: Node, lowering: Lowering, lines: Sequence[int] | None = None) -> Iterator[Hashable]:

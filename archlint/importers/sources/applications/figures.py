@@ -7,36 +7,38 @@ from collections.abc import Callable, Mapping
 from decimal import Decimal
 from fnmatch import fnmatchcase
 from functools import cached_property
+from importlib import import_module
 
 from archlint.importers.drafting.quantities import duration, seconds_of
+from archlint.importers.sources.applications import formats
 from archlint.importers.sources.applications.application import LibraryUse
-from archlint.importers.sources.applications.formats import plain, properties, python_settings, ruby, source
-from archlint.importers.sources.applications.formats.expressions import CORES
 from archlint.importers.sources.applications.formats.lookups import Lookup
 from archlint.knowledge.libraries.library import Setting
 from archlint.manifest.origins import COMMON
 from archlint.production.parts import Origin
 from archlint.production.programs import Value
 from archlint.records import dataclass
+from archlint.source_code.settings.expressions import CORES
 
-READERS: Mapping[str, Callable[[LibraryUse], Lookup]] = {
-    "flags": plain.flags,
-    "flags-variable": plain.flags_variable,
-    "variables": plain.variables,
-    "ini": plain.ini,
-    "address": plain.address,
-    "visible-address": plain.visible_address,
-    "appsettings": properties.appsettings,
-    "route": plain.route,
-    "python-file": python_settings.file,
-    "python-call": python_settings.call,
-    "python-settings": python_settings.django,
-    "celery": python_settings.celery,
-    "puma": ruby.puma,
-    "rails-yaml": ruby.rails_yaml,
-    "properties": properties.properties,
-    "source": source.source,
+READERS = {
+    "flags": "plain.flags",
+    "flags-variable": "plain.flags_variable",
+    "variables": "plain.variables",
+    "ini": "plain.ini",
+    "address": "plain.address",
+    "visible-address": "plain.visible_address",
+    "appsettings": "properties.appsettings",
+    "route": "plain.route",
+    "python-file": "python_settings.file",
+    "python-call": "python_settings.call",
+    "python-settings": "python_settings.django",
+    "celery": "python_settings.celery",
+    "puma": "ruby.puma",
+    "rails-yaml": "ruby.rails_yaml",
+    "properties": "properties.properties",
+    "source": "source.source",
 }
+"""The function in `formats/` for each place that a library reads. Most runs need none, so they are imported late."""
 _NUMBER = re.compile(r"-?\d{1,12}(?:\.\d{1,9})?")
 _OUTSIDE_CODE = frozenset({"properties", "appsettings", "address", "visible-address", "variables"})
 _CONFIGURATION_PROPERTIES = "@ConfigurationProperties"
@@ -82,7 +84,7 @@ class LibraryValues:
 
     def __init__(self, use: LibraryUse) -> None:
         self.use = use
-        self._lookups = [READERS[name](use) for name in use.library.reads]
+        self._lookups = [_reader(name)(use) for name in use.library.reads]
 
     @cached_property
     def by_field(self) -> dict[str, LibraryValue]:
@@ -251,6 +253,12 @@ class LibraryValues:
             return matches
         # Part of the value is unknown, so only a match with a trailing wildcard is certain.
         return True if matches and pattern.endswith("*") else None
+
+
+def _reader(place: str) -> Callable[[LibraryUse], Lookup]:
+    module, _, function = READERS[place].partition(".")
+    reader: Callable[[LibraryUse], Lookup] = getattr(import_module(f"{formats.__name__}.{module}"), function)
+    return reader
 
 
 def _to_manifest_value(text: str, setting: Setting) -> Plain | None:

@@ -6,11 +6,11 @@ import re
 from collections.abc import Callable, Iterator, Sequence
 from fnmatch import fnmatchcase
 
-from archlint.importers.sources.applications.formats.expressions import CORES, arithmetic
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import UNKNOWN_TEXT, Origin
 from archlint.production.programs import Environment, Value
 from archlint.records import dataclass
+from archlint.source_code.settings.expressions import CORES, arithmetic
 
 _TOKEN = re.compile(
     r"""\\\r?\n|#.*|<<-?[ ]?["']?(?P<heredoc>\w++)["']?|(?P<redirect>\d?[<>]{1,2}&?[ ]?[^\s;|&]*+|&>[ ]?\S*+)"""

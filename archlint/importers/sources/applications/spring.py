@@ -9,19 +9,18 @@ from archlint.importers.drafting.addresses import addresses
 from archlint.importers.sources.applications.application import LibraryUse
 from archlint.importers.sources.applications.figures import LibraryValues
 from archlint.importers.sources.applications.formats.properties import Properties, properties_of
-from archlint.importers.sources.applications.formats.source import evaluate_in_file, expression_end
+from archlint.importers.sources.applications.formats.source import FileConstants
 from archlint.importers.sources.applications.texts import Text
 from archlint.knowledge.libraries.building import languages
 from archlint.production.parts import UNKNOWN_TEXT
 from archlint.production.programs import Value
 from archlint.records import replace
+from archlint.source_code.settings.expressions import Evaluated, Name
+from archlint.source_code.settings.mentions import Form
+from archlint.source_code.settings.text_reader import expression_end
 
-_ANNOTATION_ARGUMENT = re.compile(
-    r'(?:(\w{1,40})\s{0,4}=\s{0,4})?"([^"\n]{1,200})"|(\w{1,40})\s{0,4}=\s{0,4}[{\[]?([\w.]{1,200})'
-)
-_CLASS = re.compile(r"[\s{]{0,20}([\w.:]{1,200}class)\b")
 _INTERFACE = re.compile(r"\binterface\s{1,9}(\w{1,120})")
-_RETRYER = re.compile(r"(?:Retryer\.Default|DefaultRetryer)\(")
+_RETRYERS = ("Retryer.Default", "DefaultRetryer")
 _METHOD_SEPARATOR = re.compile(r";|\{\r?\n|\n\r?\n")
 _PLACEHOLDER = re.compile(r"\\?\$\{([^{}:]{1,200})(?::([^{}]{0,200}))?\}")
 _ROUTE = re.compile(r"spring\.cloud\.gateway\.(?:server\.webflux\.)?routes\[\d{1,3}\]\.uri")
@@ -37,20 +36,23 @@ def fill_properties(value: Value, properties: Properties) -> Value:
     return Value(_PLACEHOLDER.sub(property_text, value.text), value.origin)
 
 
-def _annotations(text: Text, word: str, properties: Properties) -> Iterator[tuple[int, int, dict[str, Value]]]:
+def _annotations(use: LibraryUse, text: Text, word: str) -> Iterator[tuple[int, int, dict[str, Value]]]:
     """Yield the start, end and named arguments of each annotation `word`. An unnamed argument is `value`."""
-    for match in re.finditer(rf"{re.escape(word)}\b\s{{0,4}}(\()?", text.code):
-        origin = text.origin(match.start(), match.start() + len(word))
-        has_arguments = bool(match[1])
-        end = expression_end(text.code, match.end(), stops="") if has_arguments else match.end()
-        arguments = {}
-        for argument in _ANNOTATION_ARGUMENT.finditer(text.code, match.end(), end):
-            name_of_quoted, quoted_value, name_of_bare, bare_value = argument.groups()
-            arguments[name_of_quoted or name_of_bare or "value"] = quoted_value or bare_value
-        if has_arguments and (class_literal := _CLASS.match(text.code, match.end())):  # `IOException.class`
-            arguments["value"] = class_literal[1]
-        values = {key: fill_properties(Value(raw, origin), properties) for key, raw in arguments.items()}
-        yield match.start(), end, values
+    constants = FileConstants(use, text)
+    for annotation in text.mentions(word):
+        origin = text.origin(annotation.start, annotation.start + len(word))
+        values = {}
+        for argument in annotation.values:
+            key = argument.children[0].name if argument.kind == "pair" else "value"
+            written = Value(_first_item(constants.of(argument)), origin)
+            values[key] = fill_properties(written, properties_of(use.application))
+        yield annotation.start, max(origin.end, annotation.span[1]), values
+
+
+def _first_item(evaluated: Evaluated) -> str:
+    """Return the text of a value, or of the first in a list. A class stands for its name."""
+    item = evaluated.value[0] if isinstance(evaluated.value, list) and evaluated.value else evaluated
+    return item.value.dotted if isinstance(item.value, Name) else item.text
 
 
 def feign(use: LibraryUse) -> Iterator[LibraryUse]:
@@ -58,7 +60,7 @@ def feign(use: LibraryUse) -> Iterator[LibraryUse]:
     application = use.application
     if application.code:
         for text in application.code.having(use.library.used):
-            for _, _, arguments in _annotations(text, use.library.used[0], properties_of(application)):
+            for _, _, arguments in _annotations(use, text, use.library.used[0]):
                 names = [arguments[key] for key in ("contextId", "configKey", "name", "value") if key in arguments]
                 if names:
                     arguments |= _retryer(use, arguments.get("configuration"))
@@ -80,14 +82,12 @@ def _retryer(use: LibraryUse, configuration: Value | None) -> dict[str, Value]:
     if len(candidates) != 1:
         return {}
     file = candidates[0]
-    match = _RETRYER.search(file.code)
-    if match is None:
-        return {}
-    arguments = file.code[match.end() : expression_end(file.code, match.end(), "")]
-    # The call is `Retryer.Default(period, maxPeriod, maxAttempts)`. Without arguments, its name stands for the default.
-    last_argument = arguments.rpartition(",")[2].strip()
-    attempts = evaluate_in_file(use, file, last_argument).text if last_argument else "Retryer.Default"
-    return {"retryer": Value(attempts, file.origin(*match.span()))}
+    for name in _RETRYERS:
+        for call in (mention for mention in file.mentions(name) if mention.form is Form.CALLED):
+            # The call is `Default(period, maxPeriod, maxAttempts)`. Without arguments, its name stands for the default.
+            attempts = FileConstants(use, file).of(call.values[-1]).text if call.values else "Retryer.Default"
+            return {"retryer": Value(attempts, file.origin(call.start, call.start + len(f"{name}(")))}
+    return {}
 
 
 def annotated(use: LibraryUse) -> Iterator[LibraryUse]:
@@ -102,7 +102,7 @@ def annotated(use: LibraryUse) -> Iterator[LibraryUse]:
     feign_library = next(known for known in languages()["java"].libraries if known.id == "spring-cloud-openfeign")
     for client in feign(replace(use, library=feign_library)):
         for text in code.having((annotation,)):
-            for start, end, arguments in _annotations(text, annotation, properties_of(use.application)):
+            for start, end, arguments in _annotations(use, text, annotation):
                 methods = _methods_wrapped_by(client, text, start, end)
                 if not methods:
                     continue

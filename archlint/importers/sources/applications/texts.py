@@ -8,20 +8,21 @@ from functools import cached_property
 
 from archlint.importers.reading.files import ParsedFile, decode
 from archlint.importers.selection.folder import Folder
+from archlint.knowledge.languages import language_of
 from archlint.production.parts import UNKNOWN_TEXT, Origin, Part, SourceError, SourceFile
 from archlint.production.programs import Value
+from archlint.source_code.settings.code_text import CodeText
 
 _MAX_BYTES = 500_000
 """Longer source is generated or bundled."""
 _COMMENT = re.compile(r"^[ \t]*+(?:#|//|/\*|\* |\*/|\*$).*", re.MULTILINE)
 
 
-class Text:
-    """The text of a file. `name` is its path in the repository or in the container."""
+class Text(CodeText):
+    """A text that is embedded in another file, at `fallback`."""
 
     def __init__(self, name: str, text: str, fallback: Origin | None = None) -> None:
-        self.name = name
-        self.text = text
+        super().__init__(name, text)
         self._fallback = fallback
 
     @property
@@ -30,7 +31,10 @@ class Text:
 
     @cached_property
     def code(self) -> str:
-        """Return the text with comment lines replaced by spaces, so that offsets stay the same."""
+        """Return the text with spaces in place of its comments. In a configuration file, these are whole lines."""
+        language = language_of(self._path)
+        if language.is_source or language.name == "json":
+            return super().code
         return _COMMENT.sub(lambda comment: " " * len(comment[0]), self.text)
 
     @cached_property

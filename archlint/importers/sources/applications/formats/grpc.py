@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from archlint.importers.sources.applications.formats.source import expression_end
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.programs import Value
+from archlint.source_code.settings.text_reader import expression_end
 
 _METHOD_CONFIG_START = re.compile(r"""methodConfig["']?\s{0,9}:\s{0,9}\[""")
 _PAIR = re.compile(r"""(\w{1,40})["']?\s{0,9}:\s{0,9}["']?([\w.]{1,200}|\[[^\[\]{}]{0,400}\])""")

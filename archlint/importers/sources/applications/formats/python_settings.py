@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import posixpath
 from collections.abc import Iterator, Mapping
-from functools import lru_cache
+from functools import cached_property, lru_cache
 
 from archlint.importers.sources.applications.application import Application, LibraryUse
-from archlint.importers.sources.applications.formats.expressions import Evaluated, Name
+from archlint.importers.sources.applications.code import Code
 from archlint.importers.sources.applications.formats.lookups import (
     Lookup,
     by_key,
@@ -15,17 +16,56 @@ from archlint.importers.sources.applications.formats.lookups import (
     flag_value,
     unknown_lookup,
 )
-from archlint.importers.sources.applications.formats.python import Module, Modules
+from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import UNKNOWN
 from archlint.production.programs import Value
+from archlint.source_code.settings.code_text import CodeText
+from archlint.source_code.settings.expressions import Evaluated, Name
+from archlint.source_code.settings.python_modules import Arguments, Module, Modules
 
 _CONFIGURES_CELERY = (".conf.update(", ".config_from_object(", ".config_from_envvar(")
 """A call of one of these that was not evaluated may set anything."""
 
 
+class _ApplicationModules(Modules):
+    def __init__(self, application: Application) -> None:
+        super().__init__(application.environment)
+        self._code = application.code
+
+    def file_of(self, dotted: str, importer: CodeText | None) -> Text | None:
+        code = self._code
+        if code is None:
+            return None
+        path = dotted.lstrip(".").replace(".", "/")
+        if importer is not None:
+            levels = len(dotted) - len(dotted.lstrip("."))
+            folder = posixpath.join(posixpath.dirname(importer.name), *[".."] * (levels - 1), path)
+            candidates = [code.files.at("", f"{folder}{end}") for end in (".py", "/__init__.py")]
+        else:
+            tops = (posixpath.join(code.folder, top) for top in ("", "src", "app"))
+            candidates = [code.files.at(top, f"{path}{end}") for top in tops for end in (".py", "/__init__.py")]
+            if "." in dotted and not any(candidates):
+                candidates += code.ending(f"{path}.py", f"{path}/__init__.py")
+        return next(filter(None, candidates), None)
+
+    @cached_property
+    def django_settings(self) -> Module | None:
+        """Return the module that `DJANGO_SETTINGS_MODULE` names, in the environment or else in the entry points."""
+        name = self.environment.variables.get("DJANGO_SETTINGS_MODULE")
+        if name is not None:
+            return self.named(name.text)
+        names = []
+        for text in self._code.ending("wsgi.py", "asgi.py", "manage.py") if self._code else []:
+            for _, arguments in self.of(text).calls(("environ.setdefault",)):
+                # Positional arguments are keyed by their index.
+                if arguments and "1" in arguments and arguments["0"].text == "DJANGO_SETTINGS_MODULE":
+                    names.append(arguments["1"].text)
+        return self.named(names[0]) if len(set(names)) == 1 else None
+
+
 @lru_cache(maxsize=1)
 def modules_of(application: Application) -> Modules:
-    return Modules(application)
+    return _ApplicationModules(application)
 
 
 def value_at(names: Mapping[str, Evaluated], key: str, use: LibraryUse) -> Value | None:
@@ -57,8 +97,8 @@ def file(use: LibraryUse) -> Lookup:
     return by_key(use, lambda key: value_at(module.names, key, use) or (use.unknown if module.is_open else None))
 
 
-def constructor_sites(use: LibraryUse) -> Iterator[tuple[Module, LibraryUse, Mapping[str, Evaluated] | None]]:
-    """Yield the module, the use at that place, and the arguments of each call of the library's constructors."""
+def constructor_sites(use: LibraryUse) -> Iterator[tuple[Text, LibraryUse, Arguments]]:
+    """Yield the file, the use at that place, and the arguments of each call of the library's constructors."""
     code = use.application.code
     if code is None:
         return
@@ -74,16 +114,17 @@ def constructor_sites(use: LibraryUse) -> Iterator[tuple[Module, LibraryUse, Map
             continue
         module = modules_of(use.application).of(text)
         for node, arguments in module.calls(constructors):
-            yield module, LibraryUse(use.application, use.library, module.place(node), use.version), arguments
-        for options in _option_values(module, constructors):
-            yield module, use, options.value if isinstance(options.value, dict) else None
+            yield text, LibraryUse(use.application, use.library, module.place(node), use.version), arguments
+        for options in _option_values(module, constructors, code):
+            yield text, use, options.value if isinstance(options.value, dict) else None
 
 
-def _option_values(module: Module, names: tuple[str, ...]) -> Iterator[Evaluated]:
+def _option_values(module: Module, names: tuple[str, ...], code: Code) -> Iterator[Evaluated]:
     """Yield the values that a module assigns to names like `ENGINE_OPTIONS`, or passes for names like `options=`."""
     for name in names:
         if name.isupper() and name in module.text.code:
-            yield from module.assigned(name)
+            # Classes only count if the code loads its configuration from an object.
+            yield from module.assigned(name, ("function", "class") if code.having(("from_object(",)) else ("function",))
     for name in names:
         if name.endswith("=") and name in module.text.code:
             yield from module.keywords(name.removesuffix("="))

@@ -1,4 +1,4 @@
-"""Reads Puma's file and YAML with ERB: literals, variables, `ENV`, `||`, `Integer()` and simple conditions."""
+"""Looks up settings in Puma's file, and in YAML with ERB."""
 
 from __future__ import annotations
 
@@ -6,7 +6,6 @@ import re
 
 from archlint.importers.reading.placeholders import read_template
 from archlint.importers.sources.applications.application import LibraryUse
-from archlint.importers.sources.applications.formats.expressions import Evaluated, Evaluator
 from archlint.importers.sources.applications.formats.lookups import (
     Lookup,
     by_key,
@@ -15,89 +14,65 @@ from archlint.importers.sources.applications.formats.lookups import (
     unknown_lookup,
 )
 from archlint.importers.sources.applications.texts import Text
-from archlint.production.parts import UNKNOWN_TEXT, Origin, Part, SourceError
+from archlint.production.parts import UNKNOWN_TEXT, Part, SourceError
 from archlint.production.programs import Environment, Value
+from archlint.source_code.settings.code_text import statements_of
+from archlint.source_code.settings.expressions import Evaluated, Evaluator
+from archlint.source_code.settings.scripts import Script
+from archlint.source_code.settings.text_reader import parse_expression
+from archlint.source_code.syntax.nodes import SyntaxNode
 
-_STATEMENT = re.compile(r"@?([A-Za-z_]\w*+)\s*+(=(?!=))?(.*)")
-_MODIFIER = re.compile(r" (if|unless) ")
-_OPENS = re.compile(r"^(?:case|def|begin|while|class|module)\b|\bdo(?: \|[^|]{0,80}\|)?$|= (?:if|case|begin)\b")
 _TAG = re.compile(r"<%(=?)-?([^\n]{0,500}?)-?%>")
 _BLOCK = re.compile(r"<%-?\s{0,4}(?:(if|unless|case)|end)\b")
 
 
-def _evaluator(use: LibraryUse) -> Evaluator:
-    """Return an evaluator for the application's environment, with `RAILS_ENV` set."""
+def _environment(use: LibraryUse) -> Environment:
+    """Return the application's environment, with `RAILS_ENV` set."""
     environment = use.application.environment
     variables = {**environment.variables, "RAILS_ENV": Value(rails_environment(use), use.origin)}
-    return Evaluator(Environment(variables, environment.hidden), use.origin)
+    return Environment(variables, environment.hidden)
+
+
+class _PumaFile(Script):
+    """Records the last argument of each directive. In `threads 1, 5`, that is the maximum."""
+
+    def __init__(self, use: LibraryUse, text: Text) -> None:
+        super().__init__(_environment(use), use.origin)
+        self._text = text
+        self.directives: dict[str, Value] = {}
+
+    def run(self, *statements: SyntaxNode, is_certain: bool = True) -> None:
+        for statement in statements:
+            first_word = statement.children[0].name if statement.kind == "assign" else statement.name
+            self.at = self._text.origin(statement.start, statement.start + len(first_word))
+            super().run(statement, is_certain=is_certain)
+            if statement.kind == "unparsed":
+                self.directives |= {word.name: Value(UNKNOWN_TEXT, self.at) for word in statement.children}
+
+    def run_other(self, statement: SyntaxNode, *, is_certain: bool) -> None:
+        if statement.kind == "call" and statement.children[0].kind == "empty" and self.at is not None:
+            evaluated = self.of(statement.children[-1]) if is_certain else Evaluated()
+            self.directives[statement.name] = Value(evaluated.text, evaluated.origin or self.at)
+        # A hook or a method may run, or not.
+        self.run(*statement.children, is_certain=False)
 
 
 def puma(use: LibraryUse) -> Lookup:
     """Return a lookup of settings in Puma's configuration file."""
     text = configuration_file(use)
-    if text is not None and not text.is_known:
+    if text is None:
+        return lambda _: None
+    if not text.is_known:
         return unknown_lookup(use)
-    values = _read_puma_directives(text, _evaluator(use)) if text else {}
-    threads = values.get("threads")
-    if threads is not None:  # `threads MIN, MAX`: keep the maximum
-        values["threads"] = Value(threads.text.rpartition(" ")[2], threads.origin)
-    return by_key(use, values.get)
+    file = _PumaFile(use, text)
+    file.run(statements_of(text, "rb"))
+    return by_key(use, file.directives.get)
 
 
-def _read_puma_directives(text: Text, evaluator: Evaluator) -> dict[str, Value]:
-    """Return the evaluated arguments of each directive in a Puma file, by name."""
-    values: dict[str, Value] = {}
-    # Whether each open block runs, or None if that is unknown.
-    blocks: list[bool | None] = []
-    for offset, raw_line in text.lines():
-        line = raw_line.partition(" #")[0].strip()
-        word, _, rest = line.partition(" ")
-        evaluator.at = text.origin(offset, offset + len(word))
-        if word in ("if", "unless"):
-            blocks.append(_branch_is_taken(word, rest, evaluator))
-        elif word in ("else", "elsif") and blocks:
-            if blocks[-1]:
-                blocks[-1] = False
-            elif blocks[-1] is False:
-                blocks[-1] = True if word == "else" else None
-        elif word.partition(".")[0] == "end":
-            del blocks[-1:]
-        else:
-            statement, *modifier = _MODIFIER.split(line, maxsplit=1)
-            opens_block = _OPENS.search(line) is not None
-            conditions = list(blocks)
-            if modifier and not opens_block:  # as in `workers 2 if production`
-                keyword, condition = modifier
-                conditions.append(_branch_is_taken(keyword, condition, evaluator))
-            if False not in conditions:
-                is_certain = None not in conditions and not opens_block
-                values |= _run_puma_statement(statement, evaluator, evaluator.at, is_certain=is_certain)
-            if opens_block:
-                blocks.append(None)
-    return values
-
-
-def _run_puma_statement(
-    statement: str, evaluator: Evaluator, line_origin: Origin, *, is_certain: bool
-) -> dict[str, Value]:
-    """Return `{name: arguments}` for a directive such as `threads 1, 5`. An assignment only binds its variable."""
-    match = _STATEMENT.fullmatch(statement)
-    if match is None:
-        return {}
-    name, equals_sign, expression = match.groups()
-    evaluated = evaluator.of_source_text(expression) if is_certain else Evaluated()
-    last_argument = evaluated.value[-1] if isinstance(evaluated.value, list) and evaluated.value else evaluated
-    origin = last_argument.origin or line_origin
-    if equals_sign:
-        evaluator.names[name] = Evaluated(evaluated.value, origin)
-        return {}
-    return {name: Value(evaluated.text, origin)}
-
-
-def _branch_is_taken(keyword: str, condition: str, evaluator: Evaluator) -> bool | None:
-    """Return whether an `if` or `unless` runs its body, or None if that is unknown."""
-    holds = evaluator.of_source_text(condition).truth
-    return None if holds is None else holds == (keyword == "if")
+class _Template(Script):
+    def at_place(self, node: SyntaxNode, key: SyntaxNode) -> Evaluated:
+        """Evaluate a node. A literal gets no origin here, so it gets that of the YAML key that prints it."""
+        return self.of(node)
 
 
 def rails_yaml(use: LibraryUse) -> Lookup:
@@ -117,7 +92,7 @@ def rails_yaml(use: LibraryUse) -> Lookup:
     if not documents:
         return unknown_lookup(use)
     top = documents[0]
-    evaluator = _evaluator(use)
+    evaluator = _Template(_environment(use), use.origin)
     _run_erb_assignments(text, evaluator)
     section = _environment_section(top, rails_environment(use))
 
@@ -135,17 +110,16 @@ def rails_yaml(use: LibraryUse) -> Lookup:
     return by_key(use, value_of_key)
 
 
-def _run_erb_assignments(text: Text, evaluator: Evaluator) -> None:
+def _run_erb_assignments(text: Text, script: Script) -> None:
     """Bind the variables of tags such as `<% size = 5 %>`. One that is assigned under a condition is unknown."""
     for tag in _TAG.finditer(text.text):
         prints, code = tag.groups()
-        statement = None if prints else _STATEMENT.fullmatch(code.strip())
-        if statement is None:
-            continue
-        name, equals_sign, expression = statement.groups()
-        if equals_sign:
-            is_conditional = _is_conditional(text, tag.start())
-            evaluator.names[name] = Evaluated() if is_conditional else evaluator.of_source_text(expression)
+        if not prints:
+            script.run(_parse_tag(code), is_certain=not _is_conditional(text, tag.start()))
+
+
+def _parse_tag(code: str) -> SyntaxNode:
+    return parse_expression(f"({code}\n)")  # in brackets, statements are an expression too
 
 
 def _environment_section(document: Part, environment: str) -> Part:
@@ -185,7 +159,7 @@ def _render_erb_value(part: Part, text: Text, evaluator: Evaluator) -> Value | N
     def render_tag(tag: re.Match[str]) -> str:
         """Return what an ERB tag prints. Only `<%= ... %>` is evaluated, so any other tag is unknown."""
         prints, code = tag.groups()
-        result = evaluator.of_source_text(code) if prints else Evaluated()
+        result = evaluator.of(_parse_tag(code)) if prints else Evaluated()
         printed.append(result)
         return "" if result.value is None else result.text
 

@@ -30,7 +30,6 @@ from archlint.importers.sources.applications.targets import (
     Targets,
     external_name,
 )
-from archlint.importers.sources.applications.uses import address_of_call
 from archlint.knowledge.words import word_list
 from archlint.name_words import words_of_name
 from archlint.production.parts import Origin
@@ -159,6 +158,8 @@ class RetriedWriteDrafter:
 
     def _state_write(self, write: RetriedWrite, workload: _Workload, code: Code) -> None:
         """Draft a write as a call, or add what the code shows to the declared call that cites it."""
+        from archlint.importers.sources.applications.call_sites import address_of_call
+
         component = workload.component
         origin = origin_of_line(code, write.place)
         retried_at = origin_of_line(code, write.retried_at)

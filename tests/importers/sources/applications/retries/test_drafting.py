@@ -272,8 +272,15 @@ def test_an_edit_of_a_helper_invalidates_the_cached_draft(audit, tmp_path, tmp_p
     assert "PRM070" in check(tmp_path).stdout
 
 
-def test_code_without_a_payment_or_key_loads_no_parser(audit, tmp_path):
+def test_code_without_a_payment_or_key_loads_no_tracer(audit, tmp_path):
     assert audit(PYTHON | compose(web="gunicorn web:app") | {"cards.py": client("json=order")})
+    imports = check(tmp_path, "-X", "importtime").stderr
+    assert "retries.drafting" in imports
+    assert "source_code.tracing" not in imports
+
+
+def test_code_that_names_no_library_loads_no_parser(audit, tmp_path):
+    audit(PYTHON | compose(web="gunicorn web:app") | {"web.py": "# Serves the shop.\napp = make_app()\n"})
     imports = check(tmp_path, "-X", "importtime").stderr
     assert "retries.drafting" in imports
     assert "tree_sitter" not in imports

@@ -1,17 +1,17 @@
-"""Evaluates expressions of constants and environment variables. Other languages are first rewritten as Python."""
+"""Evaluates expressions of constants and environment variables."""
 
 from __future__ import annotations
 
-import ast
 import operator
 import re
-import warnings
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Origin
 from archlint.production.programs import Environment
 from archlint.records import dataclass
+from archlint.source_code.settings.text_reader import parse_expression
+from archlint.source_code.syntax.nodes import SyntaxNode
 
 CORES = "x0cores0x"
 """A marker in a text for the number of the node's processors. A number before it is a factor."""
@@ -66,14 +66,20 @@ class Evaluated:
         return None if self.value is UNKNOWN or isinstance(self.value, Name) else bool(self.value)
 
 
-_OPERATORS: Mapping[type[ast.AST], Callable[[Any, Any], Any]] = {
-    ast.Add: operator.add, ast.Sub: operator.sub, ast.Mult: operator.mul, ast.FloorDiv: operator.floordiv,
-    ast.Div: operator.truediv, ast.Eq: operator.eq, ast.NotEq: operator.ne, ast.Gt: operator.gt, ast.GtE: operator.ge,
-    ast.Lt: operator.lt, ast.LtE: operator.le, ast.Is: operator.eq, ast.IsNot: operator.ne,
+_ARITHMETIC: Mapping[str, Callable[[Any, Any], Any]] = {
+    "+": operator.add, "-": operator.sub, "*": operator.mul, "//": operator.floordiv, "/": operator.truediv,
 }  # fmt: skip
-_GETS_VARIABLE = re.compile(
-    r"(?:os\.getenv|os\.environ\.get|decouple\.config|env|os\.Getenv)"
-    r"|(?:[\w.]{1,200}\.)?env\.(?:str|int|float|bool|db|db_url|url|get_credential)"
+_COMPARISONS: Mapping[str, Callable[[Any, Any], bool]] = {
+    "==": operator.eq, "!=": operator.ne, ">": operator.gt, ">=": operator.ge, "<": operator.lt, "<=": operator.le,
+    "in": lambda item, items: item in items, "not in": lambda item, items: item not in items,
+}  # fmt: skip
+_STANDARD_GETTERS = (
+    "os.getenv", "os.environ.get", "os.Getenv", "ENV.fetch", "System.getenv", "System.get_env",
+    "Environment.GetEnvironmentVariable",
+)  # fmt: skip
+"""Without a default, these give no value for a variable that isn't set. What other getters do then is unknown."""
+_LIBRARY_GETTER = re.compile(
+    r"decouple\.config|env|(?:[\w.]{1,200}\.)?env\.(?:str|int|float|bool|db|db_url|url|get_credential)"
 )
 _CUSTOM_GETTER = re.compile(
     r"(?i)(?!.*(?:dur|sec|milli|time))(?:[\w.]{0,80}env\w{0,40}|[\w.]{0,80}config\w{0,9}\.get\w{0,9})"
@@ -103,49 +109,20 @@ _NUMBER_FUNCTIONS = ("int", "float", "Integer", "Number", "parseInt", "Float", "
 _MAX_NUMBER = 10**12
 _MAX_LENGTH = 2000
 
-_AS_PYTHON = (
-    (re.compile(r"ENV\.fetch\(([^(){}]{1,80})\)\s?\{([^{}]{0,200})\}"), r"os.getenv(\1, \2)"),
-    (re.compile(r"(?:ENV\.fetch|System\.get_?env|Environment\.GetEnvironmentVariable)\b"), "os.getenv"),
-    (re.compile(r"(?:ENV|process\.env)\[([^\[\]]{1,80})\]"), r"os.getenv(\1)"),
-    (re.compile(r"process\.env\.(\w{1,80})"), r'os.getenv("\1")'),
-    (re.compile(r"<(?:number|string|int)>(?=\()|(?<=[\w)])!(?!=)| as (?:number|string)\b"), ""),
-    (re.compile(r"\|\||\?\?"), " or "),
-    (re.compile(r"&&"), " and "),
-    (re.compile(r"(?<=\w)::(?=[A-Z])"), "."),
-    (re.compile(r"%[iw]\[([\w ]{0,200})\]"), lambda found: str(found[1].split())),
-    (re.compile(r"(?<=[=!]=)="), ""),
-    (re.compile(r"\.(?:present|presence)\??"), ""),
-    (re.compile(r"^([^?]{1,200}) \? ([^?:]{1,200}) : ([^?:]{1,200})$"), r"(\2) if (\1) else (\3)"),
-    (re.compile(r"(?<=[\[ ]):(\w{1,40})"), r'"\1"'),
-    (re.compile(r"Rails\.env\.(\w{1,40})\?"), r'(os.getenv("RAILS_ENV", "production") == "\1")'),
-    (re.compile(r"\b(true|false)\b"), lambda found: found[1].title()),
-    (re.compile(r"\b(?:nil|null|undefined)\b"), "None"),
-)
-
-
-def parse(text: str, mode: str = "exec") -> Any:
-    """Return the syntax tree of Python source, or None if it does not parse."""
-    try:
-        with warnings.catch_warnings(action="ignore"):
-            return ast.parse(text, mode=mode)
-    except (SyntaxError, ValueError, RecursionError, MemoryError):
-        return None
-
 
 def arithmetic(text: str) -> str:
     """Return the result of a shell's `$((...))` expression as a text, or `UNKNOWN_TEXT`."""
-    # Rewrite it as Python. The CORES marker stands for `$(nproc)`, and a number directly before it is a factor.
+    # The CORES marker stands for `$(nproc)`, and a number directly before it is a factor.
     expression = text.replace(CORES, "*cpu_count()")
     expression = expression.replace("/", "//")  # shells divide integers
     expression = expression.lstrip(" *").replace("* *", "*")  # a marker without a factor has left a stray `*`
-    tree = parse(expression, mode="eval")
-    return Evaluator(Environment(), at=None).of(tree.body).text if tree else UNKNOWN_TEXT
+    return Evaluator(Environment(), at=None).of(parse_expression(expression, "py")).text
 
 
 class Evaluator:
     """An evaluator of expressions. `at` is their place; `names` are the known constants and imports.
 
-    `of` calls the method that is named after the type of a node, such as `_binop` for `ast.BinOp`.
+    `of` calls the method that is named after the kind of a node, such as `_of_call`.
     """
 
     def __init__(self, environment: Environment, at: Origin | None) -> None:
@@ -153,23 +130,22 @@ class Evaluator:
         self.at = at
         self.names: dict[str, Evaluated] = {}
 
-    def of_source_text(self, text: str) -> Evaluated:
-        """Evaluate an expression of Ruby, JavaScript, Go, Java or C#."""
-        text = text[:_MAX_LENGTH]
-        for pattern, replacement in _AS_PYTHON:
-            text = pattern.sub(replacement, text)
-        tree = parse(f"({text.strip()}\n)", "eval")
-        return self.of(tree.body) if tree else Evaluated()
-
-    def of(self, node: ast.AST) -> Evaluated:
-        """Evaluate a node of Python's syntax tree. The result is unknown if that fails."""
-        method: Callable[[ast.AST], Evaluated] | None = getattr(self, f"_{type(node).__name__.lower()}", None)
+    def of(self, node: SyntaxNode) -> Evaluated:
+        """Evaluate a node. The result is unknown if that fails."""
+        method: Callable[[SyntaxNode], Evaluated] | None = getattr(self, f"_of_{node.kind}", None)
         try:
             return method(node) if method else Evaluated()
         except (TypeError, ValueError, ArithmeticError, RecursionError):
             return Evaluated()
 
-    def place(self, node: ast.AST) -> Origin | None:
+    def of_all(self, nodes: Sequence[SyntaxNode]) -> Evaluated:
+        """Evaluate nodes as a list. A pair of a number and a unit of time is a duration."""
+        items = [self.of(node) for node in nodes]
+        if len(items) == 2 and isinstance(items[0].value, int | float) and isinstance(items[1].value, Seconds):
+            return Evaluated(Seconds(items[0].value * items[1].value.amount))  # 5, TimeUnit.SECONDS
+        return Evaluated(items)
+
+    def place(self, node: SyntaxNode) -> Origin | None:
         """Return the origin of a node. This class gives all nodes the same origin."""
         return self.at
 
@@ -184,153 +160,129 @@ class Evaluator:
             return Evaluated(Seconds(_SECONDS_PER_UNIT[dotted]))
         return Evaluated(Cores() if name in _COUNTS_CORES else Name(dotted))
 
-    def called(self, node: ast.Call) -> str:
+    def called(self, call: SyntaxNode) -> str:
         """Return the dotted name of the function that a call calls, with imports resolved."""
-        function = node.func
-        if not isinstance(function, ast.Attribute):
-            callee = self.of(function).value
-            return callee.dotted if isinstance(callee, Name) else getattr(function, "id", "")
-        owner = self.of(function.value).value
-        owner_name = owner.dotted if isinstance(owner, Name) else getattr(function.value, "id", "")
-        return f"{owner_name}.{function.attr}"
+        receiver = call.children[0]
+        if receiver.kind == "empty":
+            callee = self.named(call.name).value
+            return callee.dotted if isinstance(callee, Name) else call.name
+        owner = self.of(receiver).value
+        variable = receiver.name if receiver.kind == "name" else ""
+        return f"{owner.dotted if isinstance(owner, Name) else variable}.{call.name}"
 
-    def arguments(self, node: ast.Call) -> dict[str, Evaluated] | None:
-        """Return a call's evaluated arguments by keyword or position, or None if `**` passes unknown ones."""
-        by_key = {
-            str(index): self._evaluate_with_origin(argument, argument) for index, argument in enumerate(node.args)
-        }
-        for keyword in node.keywords:
-            evaluated = self._evaluate_with_origin(keyword.value, keyword)
-            if keyword.arg is None and not isinstance(evaluated.value, dict):
-                return None
-            by_key |= evaluated.value if keyword.arg is None else {keyword.arg: evaluated}
+    def arguments(self, nodes: Sequence[SyntaxNode]) -> dict[str, Evaluated] | None:
+        """Return arguments or entries by their key or position, or None if `**` unpacks unknown ones."""
+        by_key: dict[str, Evaluated] = {}
+        for index, node in enumerate(nodes):
+            if node.kind == "spread" and node.name != "*":
+                unpacked = self.of(node.children[0]).value if node.children else None
+                if not isinstance(unpacked, dict):
+                    return None
+                by_key |= unpacked
+                continue
+            key = node.children[0] if node.kind == "pair" else node
+            by_key[self.of(key).text if node.kind == "pair" else str(index)] = self.at_place(node, key)
         return by_key
 
-    def _evaluate_with_origin(self, node: ast.AST, key: ast.AST) -> Evaluated:
+    def at_place(self, node: SyntaxNode, key: SyntaxNode) -> Evaluated:
         """Evaluate a node, and give the result the origin of `key` if it has none."""
         evaluated = self.of(node)
-        return evaluated if evaluated.origin is not None else Evaluated(evaluated.value, self.place(key))
+        return Evaluated(evaluated.value, evaluated.origin or self.place(key))
 
-    def _constant(self, node: ast.Constant) -> Evaluated:
-        return Evaluated(node.value)
+    def _of_number(self, node: SyntaxNode) -> Evaluated:
+        digits = node.name.lower().rstrip("lu")
+        is_float = not digits.startswith("0x") and not digits.replace("_", "").isdecimal()
+        return Evaluated(float(digits.rstrip("fdm")) if is_float else int(digits, 0))
 
-    def _name(self, node: ast.Name) -> Evaluated:
-        return self.named(node.id)
+    def _of_text(self, node: SyntaxNode) -> Evaluated:
+        return Evaluated(node.name)
 
-    def _attribute(self, node: ast.Attribute) -> Evaluated:
-        """Evaluate `a.b`, including Ruby's `.to_i` and `.to_f`."""
-        owner = self.of(node.value)
-        if node.attr in ("to_i", "to_f"):
+    def _of_constant(self, node: SyntaxNode) -> Evaluated:
+        return Evaluated(None if node.name == "null" else node.name == "true")
+
+    def _of_name(self, node: SyntaxNode) -> Evaluated:
+        return self.named(node.name)
+
+    def _of_pair(self, node: SyntaxNode) -> Evaluated:
+        return self.of(node.children[1])
+
+    def _of_block(self, node: SyntaxNode) -> Evaluated:
+        return self.of(node.children[0]) if len(node.children) == 1 else Evaluated()
+
+    def _of_function(self, node: SyntaxNode) -> Evaluated:
+        """Evaluate the block of Ruby's `ENV.fetch("SIZE") { 5 }`. Other functions are unknown."""
+        _, body, modifiers = node.children
+        return self.of(body) if [modifier.name for modifier in modifiers.children] == ["block"] else Evaluated()
+
+    def _of_member(self, node: SyntaxNode) -> Evaluated:
+        """Evaluate `a.b`, including Node's variables, and Ruby's methods without arguments."""
+        owner = self.of(node.children[0])
+        if node.name in ("to_i", "to_f"):
             return _to_number(owner) if owner.value is not None else Evaluated(0)
-        return self.member(owner.value, node.attr) if isinstance(owner.value, Name) else Evaluated()
+        if node.name in ("present?", "presence"):
+            return owner
+        if owner.value == Name("process.env"):
+            return self.variable(node.name, Evaluated(None), node)
+        if owner.value == Name("Rails.env") and node.name.endswith("?"):
+            environment = self.variable("RAILS_ENV", Evaluated("production"), node).text
+            return Evaluated() if UNKNOWN_TEXT in environment else Evaluated(f"{environment}?" == node.name)
+        return self.member(owner.value, node.name) if isinstance(owner.value, Name) else Evaluated()
 
-    def _list(self, node: ast.List | ast.Tuple | ast.Set) -> Evaluated:
-        """Evaluate a list, tuple or set. A pair of a number and a unit of time is a duration."""
-        items = [self.of(item) for item in node.elts]
-        if len(items) == 2 and isinstance(items[1].value, Seconds):  # 5, TimeUnit.SECONDS
-            return Evaluated(Seconds(items[0].value * items[1].value.amount))
-        return Evaluated(items)
+    def _of_collection(self, node: SyntaxNode) -> Evaluated:
+        """Evaluate a list or a dict. A dict is unknown if it unpacks something unknown."""
+        if node.name != "{" or any(item.kind not in ("pair", "spread", "function") for item in node.children):
+            return self.of_all(node.children)
+        entries = self.arguments(node.children)
+        return Evaluated() if entries is None else Evaluated(entries)
 
-    _tuple = _set = _list
-
-    def _dict(self, node: ast.Dict) -> Evaluated:
-        """Evaluate a dict literal. It is unknown if `**` unpacks something unknown."""
-        entries: dict[str, Evaluated] = {}
-        for key, value in zip(node.keys, node.values, strict=True):
-            evaluated = self._evaluate_with_origin(value, key or value)
-            if key is None and not isinstance(evaluated.value, dict):
-                return Evaluated()
-            entries |= evaluated.value if key is None else {self.of(key).text: evaluated}
-        return Evaluated(entries)
-
-    def _subscript(self, node: ast.Subscript) -> Evaluated:
-        """Evaluate `a[key]` for a known dict or `os.environ`."""
-        owner = self.of(node.value).value
-        key = self.of(node.slice).text
+    def _of_index(self, node: SyntaxNode) -> Evaluated:
+        """Evaluate `a[key]` for a known dict or the environment."""
+        owner = self.of(node.children[0]).value
+        key = self.of(node.children[1]).text
         if owner == Name("os.environ"):
-            return self._variable(key, Evaluated(UNKNOWN_TEXT), node)
+            return self.variable(key, Evaluated(UNKNOWN_TEXT), node)
+        if owner in (Name("ENV"), Name("process.env")):
+            return self.variable(key, Evaluated(None), node)
         return owner.get(key, Evaluated()) if isinstance(owner, dict) else Evaluated()
 
-    def _joinedstr(self, node: ast.JoinedStr) -> Evaluated:
-        """Evaluate an f-string."""
-        parts = [self.of(part.value if isinstance(part, ast.FormattedValue) else part) for part in node.values]
+    def _of_template(self, node: SyntaxNode) -> Evaluated:
+        parts = [self.of(part) for part in node.children]
         return Evaluated("".join(part.text for part in parts)[:_MAX_LENGTH], _first_origin(parts))
 
-    def _ifexp(self, node: ast.IfExp) -> Evaluated:
-        """Evaluate `a if test else b`. It is unknown if the test is unknown."""
-        holds = self.of(node.test).truth
+    def _of_if(self, node: SyntaxNode) -> Evaluated:
+        condition, then, otherwise = node.children
+        holds = self.of(condition).truth
         if holds is None:
             return Evaluated()
-        return self.of(node.body if holds else node.orelse)
+        return self.of(then if holds else otherwise)
 
-    def _boolop(self, node: ast.BoolOp) -> Evaluated:
-        """Evaluate `and` or `or`, with short-circuiting."""
+    def _of_operation(self, node: SyntaxNode) -> Evaluated:
+        if len(node.children) == 1:
+            return _unary(node.name, self.of(node.children[0]))
+        if node.name in ("and", "or"):
+            return self._short_circuit(node)
+        left, right = map(self.of, node.children)
+        if node.name in ("in", "not in") and right.value == Name("os.environ"):
+            is_set = self.variable(left.text, Evaluated(None), node).value is not None
+            return Evaluated(is_set == (node.name == "in"))
+        return _compared(node.name, left, right) if node.name in _COMPARISONS else _calculated(node.name, left, right)
+
+    def _short_circuit(self, node: SyntaxNode) -> Evaluated:
         operand = Evaluated()
-        for part in node.values:
+        for part in node.children:
             previous = operand
             operand = self.of(part)
             if operand.truth is None:
                 return Evaluated()
             # `or` stops at the first true operand, and `and` at the first false one.
-            if operand.truth == isinstance(node.op, ast.Or):
+            if operand.truth == (node.name == "or"):
                 return Evaluated(operand.value, operand.origin or previous.origin)
         return operand
 
-    def _unaryop(self, node: ast.UnaryOp) -> Evaluated:
-        """Evaluate `not x`, `-x` or `+x`."""
-        operand = self.of(node.operand)
-        if isinstance(node.op, ast.Not):
-            return Evaluated() if operand.truth is None else Evaluated(not operand.truth)
-        return Evaluated(-operand.value, operand.origin) if isinstance(node.op, ast.USub) else _to_number(operand)
-
-    def _compare(self, node: ast.Compare) -> Evaluated:
-        """Evaluate a single comparison or `in` test."""
-        left = self.of(node.left)
-        right = self.of(node.comparators[0])
-        sign = node.ops[0]
-        if isinstance(sign, ast.In | ast.NotIn) and right.value == Name("os.environ"):
-            variable = self._variable(left.text, Evaluated(None), node)
-            return Evaluated((variable.value is not None) == isinstance(sign, ast.In))
-        # Assume that a test such as `cpu_count() > 1` holds.
-        if isinstance(left.value, Cores) and isinstance(sign, ast.Gt):
-            return Evaluated(True)
-        if len(node.ops) > 1 or UNKNOWN_TEXT in left.text + right.text:
-            return Evaluated()
-        if isinstance(sign, ast.In | ast.NotIn):
-            container = [item.value for item in right.value] if isinstance(right.value, list) else right.value
-            return Evaluated((left.value in container) == isinstance(sign, ast.In))
-        return Evaluated(_OPERATORS[type(sign)](left.value, right.value))
-
-    def _binop(self, node: ast.BinOp) -> Evaluated:
-        """Evaluate arithmetic on numbers, cores and durations, and `+` on texts and lists."""
-        left = self.of(node.left)
-        right = self.of(node.right)
-        origin = _first_origin([left, right])
-        operation = type(node.op)
-        if isinstance(left.value, str) or isinstance(right.value, str):
-            return Evaluated((left.text + right.text)[:_MAX_LENGTH], origin) if operation is ast.Add else Evaluated()
-        if operation is ast.Add and isinstance(right.value, list):
-            left_items = left.value if isinstance(left.value, list) else []  # it may be a library's, and unknown
-            return Evaluated([*left_items, *right.value], origin)
-
-        values = [left.value, right.value]
-        with_unit = next((value for value in values if isinstance(value, Cores | Seconds)), None)
-        numbers = [value for value in values if isinstance(value, int | float) and abs(value) < _MAX_NUMBER]
-        if isinstance(with_unit, Cores) and numbers and operation in (ast.Mult, ast.Add, ast.Sub):
-            # An added constant is ignored, so `2 * cores + 1` counts as 2 per core.
-            return Evaluated(Cores(with_unit.factor * (numbers[0] if operation is ast.Mult else 1)), origin)
-        if isinstance(with_unit, Seconds) and numbers and operation is ast.Mult:
-            return Evaluated(Seconds(with_unit.amount * numbers[0]), origin)
-        return (
-            Evaluated(_OPERATORS[operation](*numbers), origin)
-            if len(numbers) == 2 and operation in _OPERATORS
-            else Evaluated()
-        )
-
-    def _call(self, node: ast.Call) -> Evaluated:
+    def _of_call(self, node: SyntaxNode) -> Evaluated:
         """Evaluate a call of a known function, such as a getter of variables or a conversion. Others are unknown."""
         dotted = self.called(node)
-        arguments = self.arguments(node)
+        arguments = self.arguments(node.children[1:])
         name = dotted.rpartition(".")[2]
         if arguments is None:
             return Evaluated()
@@ -350,20 +302,19 @@ class Evaluator:
         )
 
     def _variable_from_getter(
-        self, getter: str, variable_name: str, arguments: dict[str, Evaluated], node: ast.Call
+        self, getter: str, variable_name: str, arguments: dict[str, Evaluated], node: SyntaxNode
     ) -> Evaluated:
         """Evaluate a call such as `env.int("SIZE", 5)`: the variable or its default, as the getter's type."""
-        # `os.getenv` returns None for an unset variable. What other getters do is unknown.
-        absent = Evaluated(None if getter.startswith("os.") else UNKNOWN_TEXT)
+        absent = Evaluated(None if getter in _STANDARD_GETTERS else UNKNOWN_TEXT)
         default = arguments.get("default") or arguments.get("1") or absent
-        variable = self._variable(variable_name, default, node)
+        variable = self.variable(variable_name, default, node)
         name = getter.rpartition(".")[2]
         if name in _NUMBER_FUNCTIONS or name.lower().endswith("int"):
             return _to_number(variable)
         return _to_boolean(variable) if name == "bool" else variable
 
     def _duration_call(
-        self, name: str, first_argument: Evaluated, arguments: dict[str, Evaluated], node: ast.Call
+        self, name: str, first_argument: Evaluated, arguments: dict[str, Evaluated], node: SyntaxNode
     ) -> Evaluated | None:
         """Evaluate calls like `ofMillis(5)`, `timedelta(hours=1)` and `x.total_seconds()`. Return None for others."""
         if name in _SECONDS_PER_UNIT:
@@ -371,36 +322,36 @@ class Evaluator:
         if name == "timedelta" and arguments and arguments.keys() <= _TIMEDELTA_SECONDS.keys():
             seconds = sum(float(argument.value) * _TIMEDELTA_SECONDS[unit] for unit, argument in arguments.items())
             return Evaluated(Seconds(seconds))
-        if name == "total_seconds" and isinstance(node.func, ast.Attribute):
-            duration = self.of(node.func.value).value
+        if name == "total_seconds":
+            duration = self.of(node.children[0]).value
             return _to_number(Evaluated(duration.amount)) if isinstance(duration, Seconds) else Evaluated()
         return None
 
-    def _conversion_call(self, dotted: str, first_argument: Evaluated, node: ast.Call) -> Evaluated:
+    def _conversion_call(self, dotted: str, first_argument: Evaluated, node: SyntaxNode) -> Evaluated:
         """Evaluate a string method such as `x.lower()` or a conversion such as `int(x)`. Other calls are unknown."""
         name = dotted.rpartition(".")[2]
         # Go's `time.Duration(x)` looks like a method, but converts its argument.
         may_be_string_method = name in (*_PASS_THROUGH_FUNCTIONS, "lower", "format") and "time" not in dotted
-        if may_be_string_method and isinstance(node.func, ast.Attribute):
-            receiver = self.of(node.func.value)
+        if may_be_string_method and node.children[0].kind != "empty":
+            receiver = self.of(node.children[0])
             text = receiver.text.lower() if name == "lower" else receiver.text.replace("{}", first_argument.text)
             return Evaluated(text, receiver.origin)
         if name in _NUMBER_FUNCTIONS:
             return _to_number(first_argument)
         return first_argument if name in _PASS_THROUGH_FUNCTIONS else Evaluated()
 
-    def _database(self, dotted: str, arguments: dict[str, Evaluated], node: ast.Call) -> Evaluated:
+    def _database(self, dotted: str, arguments: dict[str, Evaluated], node: SyntaxNode) -> Evaluated:
         """Return the Django database settings that a helper such as `dj_database_url` makes from an address."""
         address = arguments.get("0", Evaluated("DATABASE_URL"))
         # `parse` takes the URL itself, while the other helpers take a variable name.
         if not dotted.endswith("parse"):
-            address = self._variable(arguments.get("env", address).text, Evaluated(UNKNOWN_TEXT), node)
+            address = self.variable(arguments.get("env", address).text, Evaluated(UNKNOWN_TEXT), node)
         settings = {"URL": address}
         if "conn_max_age" in arguments:
             settings["CONN_MAX_AGE"] = arguments["conn_max_age"]
         return Evaluated(settings)
 
-    def _variable(self, name: str, default: Evaluated, node: ast.AST) -> Evaluated:
+    def variable(self, name: str, default: Evaluated, node: SyntaxNode) -> Evaluated:
         """Return the value of an environment variable: `default` if it is not set, unknown if it may be hidden."""
         origin = self.place(node)
         if origin is None or UNKNOWN_TEXT in name:
@@ -411,6 +362,44 @@ class Evaluator:
         # `get` also returns a placeholder for a variable that an unread file may set.
         is_hidden = name not in self.environment.variables
         return Evaluated() if is_hidden else Evaluated(variable.text, variable.origin)
+
+
+def _unary(sign: str, operand: Evaluated) -> Evaluated:
+    if sign == "not":
+        return Evaluated() if operand.truth is None else Evaluated(not operand.truth)
+    if sign == "-":
+        return Evaluated(-operand.value, operand.origin)
+    return _to_number(operand) if sign == "+" else Evaluated()
+
+
+def _compared(sign: str, left: Evaluated, right: Evaluated) -> Evaluated:
+    # Assume that a test such as `cpu_count() > 1` holds.
+    if isinstance(left.value, Cores) and sign == ">":
+        return Evaluated(True)
+    if UNKNOWN_TEXT in left.text + right.text:
+        return Evaluated()
+    other = [item.value for item in right.value] if isinstance(right.value, list) else right.value
+    return Evaluated(_COMPARISONS[sign](left.value, other))
+
+
+def _calculated(sign: str, left: Evaluated, right: Evaluated) -> Evaluated:
+    """Evaluate arithmetic on numbers, cores and durations, and `+` on texts and lists."""
+    origin = _first_origin([left, right])
+    if isinstance(left.value, str) or isinstance(right.value, str):
+        return Evaluated((left.text + right.text)[:_MAX_LENGTH], origin) if sign == "+" else Evaluated()
+    if sign == "+" and isinstance(right.value, list):
+        left_items = left.value if isinstance(left.value, list) else []  # it may be a library's, and unknown
+        return Evaluated([*left_items, *right.value][:_MAX_LENGTH], origin)
+
+    values = [left.value, right.value]
+    with_unit = next((value for value in values if isinstance(value, Cores | Seconds)), None)
+    numbers = [value for value in values if isinstance(value, int | float) and abs(value) < _MAX_NUMBER]
+    if isinstance(with_unit, Cores) and numbers and sign in ("*", "+", "-"):
+        # An added constant is ignored, so `2 * cores + 1` counts as 2 per core.
+        return Evaluated(Cores(with_unit.factor * (numbers[0] if sign == "*" else 1)), origin)
+    if isinstance(with_unit, Seconds) and numbers and sign == "*":
+        return Evaluated(Seconds(with_unit.amount * numbers[0]), origin)
+    return Evaluated(_ARITHMETIC[sign](*numbers), origin) if len(numbers) == 2 and sign in _ARITHMETIC else Evaluated()
 
 
 def _first_origin(parts: list[Evaluated]) -> Origin | None:
@@ -434,7 +423,8 @@ def _to_boolean(evaluated: Evaluated) -> Evaluated:
 
 def _reads_variable(function: str, argument: str) -> bool:
     """Return whether a call reads an environment variable, as `os.getenv("x")` and `getEnvInt("SIZE")` do."""
-    return bool(_GETS_VARIABLE.fullmatch(function) or (argument.isupper() and _CUSTOM_GETTER.fullmatch(function)))
+    is_known_getter = function in _STANDARD_GETTERS or _LIBRARY_GETTER.fullmatch(function)
+    return bool(is_known_getter or (argument.isupper() and _CUSTOM_GETTER.fullmatch(function)))
 
 
 def _collection_call(name: str, arguments: dict[str, Evaluated]) -> Evaluated | None:

@@ -1,0 +1,1 @@
+"""Reads the settings that code gives to a library, for the importers. Each value is evaluated for one deployment."""

@@ -1,0 +1,59 @@
+"""Runs the statements of a file from top to bottom, and records what they assign. Calls are not followed."""
+
+from __future__ import annotations
+
+import re
+
+from archlint.source_code.settings.expressions import Evaluated, Evaluator
+from archlint.source_code.syntax.nodes import SyntaxNode
+
+
+class Script(Evaluator):
+    def run(self, *statements: SyntaxNode, is_certain: bool = True) -> None:
+        """Evaluate statements. Unless it `is_certain` that they run, the values that they assign are unknown."""
+        for statement in statements:
+            parts = statement.children
+            if statement.kind in ("assign", "declare"):
+                self._run_assignment(statement, is_certain=is_certain)
+            elif statement.kind == "if":
+                self._run_branches(*parts, is_certain=is_certain)
+            elif statement.kind in ("block", "opaque", "switch", "with"):
+                self.run(*parts, is_certain=is_certain)
+            elif statement.kind == "try":
+                self.run(parts[0], is_certain=is_certain)
+                self.run(*parts[2:], is_certain=False)
+            elif statement.kind in ("loop", "each"):
+                self.run(parts[-1], is_certain=False)
+            elif statement.kind == "unparsed":
+                self.names |= {word.name: Evaluated() for word in parts if _may_assign(statement, word)}
+            else:
+                self.run_other(statement, is_certain=is_certain)
+
+    def run_other(self, statement: SyntaxNode, *, is_certain: bool) -> None:
+        """Evaluate a statement whose meaning depends on the kind of file, such as a call or an import."""
+
+    def assign(self, target: SyntaxNode, evaluated: Evaluated) -> None:
+        if target.kind == "name":
+            self.names[target.name] = evaluated
+
+    def _run_branches(self, condition: SyntaxNode, *branches: SyntaxNode, is_certain: bool) -> None:
+        holds = self.of(condition).truth
+        if holds is None:
+            self.run(*branches, is_certain=False)
+        else:
+            self.run(branches[0 if holds else 1], is_certain=is_certain)
+
+    def _run_assignment(self, statement: SyntaxNode, *, is_certain: bool) -> None:
+        target, value = statement.children
+        if value.kind == "empty":  # only a type is declared
+            return
+        if value.kind == "assign":  # `a = b = 5`
+            self.run(value, is_certain=is_certain)
+            value = value.children[1]
+        if statement.name:  # `+=` or `||=`
+            value = SyntaxNode("operation", statement.name, (target, value))
+        self.assign(target, self.at_place(value, target) if is_certain else Evaluated(origin=self.place(target)))
+
+
+def _may_assign(unparsed: SyntaxNode, word: SyntaxNode) -> bool:
+    return word is unparsed.children[0] or re.search(f"{word.name}=(?!=)", unparsed.name) is not None

@@ -1,0 +1,119 @@
+"""Finds in a syntax tree what code does with the name at an offset."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from tree_sitter import Node
+
+from archlint.source_code.settings.mentions import Form, Mention
+from archlint.source_code.syntax.lowering import field_of, last_name, text_of
+from archlint.source_code.syntax.nodes import SyntaxNode
+from archlint.source_code.syntax.whole_file import FileTree
+
+_ASSIGNMENTS = ("assign", "declare")
+
+
+class TreeReader:
+    def __init__(self, tree: FileTree) -> None:
+        self._tree = tree
+        self._role = tree.lowering.role
+        self._parts = tree.lowering.parts
+        self._lower = tree.lowering.lower
+
+    def string_at(self, offset: int) -> tuple[int, int] | None:
+        """Return the span of the string that has a character as text, or None. Interpolated code is not text."""
+        token = self._tree.token_at(offset)
+        string = token.parent if self._role(token) == "fragment" else token
+        return string.byte_range if string and "string" in (self._role(string), token.type.partition("_")[0]) else None
+
+    def is_rejected(self, offset: int) -> bool:
+        """Return whether the grammar rejects the code around an offset."""
+        return any(map(self._tree.lowering.is_rejected, _outwards(self._tree.token_at(offset))))
+
+    def mention(self, start: int, end: int) -> Mention | None:
+        """Return the mention of the name in a span, or None if a type or an import only declares it."""
+        token = self._tree.token_at(end - 1)
+        name = self._whole_name(token)
+        if given := self._destructured(start, name) or self._given(start, name, last_name(token)):
+            return given
+        return None if any(self._role(raw) in ("skip", "import") for raw in _outwards(token)) else Mention(start)
+
+    def _whole_name(self, raw: Node) -> Node:
+        """Return the largest node that only names what a token does, such as `pool.size` or `options["size"]`."""
+        while (parent := raw.parent) and parent.parent and self._ends_name(parent, raw):
+            raw = parent
+        return raw
+
+    def _ends_name(self, parent: Node, raw: Node) -> bool:
+        role = self._role(parent)
+        parts = self._parts(parent)
+        if role == "call":  # Ruby's `pool.size`
+            return raw == field_of(parent, "method") and raw.end_byte == parent.end_byte
+        is_qualified = role in ("member", "index") or (role == "group" and raw.end_byte == parent.end_byte)
+        return parts[-1:] == [raw] and (is_qualified or (role in ("group", "list", "pair", "string") and not parts[1:]))
+
+    def _given(self, start: int, name: Node, word: str) -> Mention | None:
+        """Return the mention if the code gives the name a value or arguments, or else None."""
+        parent = name.parent or name
+        role = self._role(parent)
+        parts = self._parts(parent)
+        later = [part for part in parts if part.start_byte >= name.end_byte]
+        if role in (*_ASSIGNMENTS, "pair") and later:
+            return self._assigned(start, parent)
+        if self._role(name) == "shorthand":
+            return Mention(start, Form.KEY, self._lower(name).children[1:], name.byte_range)
+        if role == "group" and (field_of(parent, "value") or any(child.type == "=" for child in parent.children)):
+            return self._listed(start, Form.ASSIGNED, later[-1:])  # a parameter's default, or a member of an enum
+        if role in ("call", "new", "decorator"):
+            call = self._lower(parent)
+            span = (later[0].start_byte, parent.end_byte) if later else (name.end_byte, name.end_byte)
+            return Mention(start, Form.CALLED, call.children[1:], span) if call.name == word else None
+        if role == "function" and "implicit-return" in self._tree.grammar.traits and name == field_of(parent, "name"):
+            return self._listed(start, Form.ASSIGNED, self._parts(field_of(parent, "body"))[-1:])
+        # A variable or a parameter before a comma is no key, but a text or a constant may be one.
+        is_key = word.isupper() or text_of(name).startswith(("'", '"', ":"))
+        is_entry = role in ("group", "list", "initializer") or (role == "collection" and len(parts) == 2)
+        return self._listed(start, Form.FOLLOWED, later) if is_key and is_entry else None
+
+    def _listed(self, start: int, form: Form, values: Sequence[Node]) -> Mention | None:
+        if not values:
+            return None
+        return Mention(start, form, tuple(map(self._lower, values)), (values[0].start_byte, values[-1].end_byte))
+
+    def _assigned(self, start: int, raw: Node) -> Mention | None:
+        """Return the mention for the target of an assignment, or for the key of a pair."""
+        node = self._lower(raw)
+        if node.kind not in (*_ASSIGNMENTS, "pair") or node.children[1].kind == "empty":
+            return None
+        # The result of `+=` is unknown, and so is that of Ruby's `size = 5 if small`.
+        is_uncertain = node.name or self._role(raw.parent or raw) in ("if", "unless")
+        values = () if is_uncertain else node.children[1:]
+        form = Form.KEY if node.kind == "pair" else Form.ASSIGNED
+        return Mention(start, form, values, self._parts(raw)[-1].byte_range)
+
+    def _destructured(self, start: int, name: Node) -> Mention | None:
+        """Return the mention for `const { SIZE = 5 } = process.env` or Go's `size, err := f()`, or else None."""
+        item = name.parent if name.parent and self._role(name.parent) == "assign" else name
+        pattern = item.parent
+        if not pattern or not pattern.parent or self._role(pattern) not in ("collection", "list"):
+            return None
+        is_target = self._role(pattern.parent) in _ASSIGNMENTS and pattern == self._parts(pattern.parent)[0]
+        whole = self._assigned(start, pattern.parent) if is_target else None
+        if whole is None or not whole.values:
+            return whole
+        if self._role(name) != "shorthand":
+            is_result = item == self._parts(pattern)[0] and whole.values[0].kind == "call"
+            return whole if is_result else Mention(start, Form.ASSIGNED)
+        value = SyntaxNode("member", text_of(name), whole.values)
+        if item == name:
+            return whole._replace(values=(value,))
+        with_default = SyntaxNode("operation", "or", (value, self._lower(self._parts(item)[-1])))
+        return whole._replace(values=(with_default,)) if whole.values[0].name == "env" else None
+
+
+def _outwards(raw: Node | None) -> Iterator[Node]:
+    """Yield a node, and each node around it."""
+    while raw is not None:
+        yield raw
+        raw = raw.parent
