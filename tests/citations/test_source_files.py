@@ -3,6 +3,8 @@
 import pytest
 
 from archlint.citations.source_files import CodeFile
+from archlint.citations.spans import cited_span, moved_span
+from archlint.manifest.citations import CodeCitation
 
 
 @pytest.mark.parametrize(
@@ -42,3 +44,35 @@ def test_an_empty_signature_matches_nothing():
 def test_only_a_real_comment_hides_the_lines_below_it(line, is_code):
     file = CodeFile("a.js", f"{line}\npay(key);\n/* */\n".encode())
     assert any(file.find("pay(key)")) is is_code
+
+
+@pytest.mark.parametrize(
+    ("path", "text"),
+    [
+        ("a.ts", "const base = url.replace(/\\/*$/, '');\npay(key);"),
+        ("a.ts", "const host = /https?:[//]/; pay(key); // pay(other)"),
+        ("a.js", "const quote = /'/; pay(key); // pay(other)"),
+        ("a.go", "const glob = `\n/*\n`\nfunc f() { pay(key) } /* pay(other) */"),
+        ("a.php", "<?php\n$glob = <<<TEXT\n/*\nTEXT;\npay(key); #pay(other)"),
+        ("a.rb", 'quotes = %q(""")\npay(key)#pay(other)'),
+        ("a.py", "def f():\n    r'''pay(other)'''\n    pay(key)#pay(other)"),
+        ("a.kt", "val glob = a /* b\npay(key) // pay(other)"),
+    ],
+)
+def test_literals_and_comments_are_told_apart(path, text):
+    code = "".join(CodeFile(path, text.encode()).signatures)
+    assert ("pay(key)" in code, "pay(other)" in code) == (True, False)
+
+
+@pytest.mark.parametrize(
+    ("path", "line", "fingerprint"),
+    [
+        ("a.py", "pay(key)  # once", "5b127e"),
+        ("a.py", "pay(key)#once", "99bc8b"),
+        ("a.js", "pay(key, /a[//]/);", "0ebebc"),
+    ],
+)
+def test_a_stored_fingerprint_still_matches(path, line, fingerprint):
+    file = CodeFile(path, f"before()\n{line}\n".encode())
+    citation = CodeCitation(path, 1, 1, fingerprint)
+    assert cited_span(file, citation).lines == moved_span(file, citation).lines == range(1, 2)

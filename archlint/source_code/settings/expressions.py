@@ -171,9 +171,11 @@ class Evaluator:
         return f"{owner.dotted if isinstance(owner, Name) else variable}.{call.name}"
 
     def arguments(self, nodes: Sequence[SyntaxNode]) -> dict[str, Evaluated] | None:
-        """Return arguments or entries by their key or position, or None if `**` unpacks unknown ones."""
+        """Return arguments or entries by their key or position, or None if unknown ones may be among them."""
         by_key: dict[str, Evaluated] = {}
         for index, node in enumerate(nodes):
+            if node.kind == "unparsed":  # it may be the rest of the argument before it
+                return None
             if node.kind == "spread" and node.name != "*":
                 unpacked = self.of(node.children[0]).value if node.children else None
                 if not isinstance(unpacked, dict):
@@ -257,10 +259,10 @@ class Evaluator:
         return self.of(then if holds else otherwise)
 
     def _of_operation(self, node: SyntaxNode) -> Evaluated:
-        if len(node.children) == 1:
-            return _unary(node.name, self.of(node.children[0]))
         if node.name in ("and", "or"):
             return self._short_circuit(node)
+        if len(node.children) == 1:
+            return _unary(node.name, self.of(node.children[0]))
         left, right = map(self.of, node.children)
         if node.name in ("in", "not in") and right.value == Name("os.environ"):
             is_set = self.variable(left.text, Evaluated(None), node).value is not None

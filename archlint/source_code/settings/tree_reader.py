@@ -70,7 +70,8 @@ class TreeReader:
             span = (later[0].start_byte, parent.end_byte) if later else (name.end_byte, name.end_byte)
             return Mention(start, Form.CALLED, call.children[1:], span) if call.name == word else None
         if role == "function" and "implicit-return" in self._tree.grammar.traits and name == field_of(parent, "name"):
-            return self._listed(start, Form.ASSIGNED, self._parts(field_of(parent, "body"))[-1:])
+            statements = self._parts(field_of(parent, "body"))
+            return None if statements[1:] else self._listed(start, Form.ASSIGNED, statements)
         # A variable or a parameter before a comma is no key, but a text or a constant may be one.
         is_key = word.isupper() or text_of(name).startswith(("'", '"', ":"))
         is_entry = role in ("group", "list", "initializer") or (role == "collection" and len(parts) == 2)
@@ -86,8 +87,9 @@ class TreeReader:
         node = self._lower(raw)
         if node.kind not in (*_ASSIGNMENTS, "pair") or node.children[1].kind == "empty":
             return None
+        is_cut_short = raw.next_sibling is not None and raw.next_sibling.is_error
         # The result of `+=` is unknown, and so is that of Ruby's `size = 5 if small`.
-        is_uncertain = node.name or self._role(raw.parent or raw) in ("if", "unless")
+        is_uncertain = is_cut_short or node.name or self._role(raw.parent or raw) in ("if", "unless")
         values = () if is_uncertain else node.children[1:]
         form = Form.KEY if node.kind == "pair" else Form.ASSIGNED
         return Mention(start, form, values, self._parts(raw)[-1].byte_range)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 from functools import cache
+from itertools import islice
 
 from archlint.knowledge.grammars import Grammar, grammar_of
 from archlint.knowledge.languages import Language, language_of
@@ -24,16 +25,22 @@ _COMMENTS = {
 }
 _DOCSTRING = '"""'
 _BEFORE_A_VALUE = "([{,=+%\\"
+_MAX_MARKS = 5000
+"""Grammars take quadratic time for a long run of comments, so a file with more of their marks gets the lexer."""
 
 
 def comment_spans(path: str, text: str) -> Iterator[Span]:
     """Yield the start and end of each comment and docstring."""
     language = language_of(path)
-    if grammar := grammar_of(path):
-        return _parsed_comments(path, text, grammar)
-    # An unclosed `/*` is part of a literal that the lexer doesn't know.
+    # A `/*` that nothing closes is part of a literal.
     head, end, tail = text.rpartition("*/")
-    return lexed_comments(head + end + tail.replace("/*", "/_"), language)
+    text = head + end + tail.replace("/*", "/_")
+    if grammar := grammar_of(path):
+        pattern = "|".join(map(re.escape, language.comment_marks)).replace(_DOCSTRING, f"{_DOCSTRING}|'''")
+        marks = [mark.start() for mark in islice(re.finditer(pattern, text), _MAX_MARKS)]
+        if 0 < len(marks) < _MAX_MARKS:
+            return _parsed_comments(path, text, grammar, marks)
+    return lexed_comments(text, language)
 
 
 def blank_comments(path: str, text: str) -> str:
@@ -51,16 +58,13 @@ def without_spans(text: str, spans: Iterable[Span], filler: str = "") -> str:
     return "".join([*parts, text[position:]])
 
 
-def _parsed_comments(path: str, text: str, grammar: Grammar) -> Iterator[Span]:
-    marks = "|".join(map(re.escape, language_of(path).comment_marks)).replace(_DOCSTRING, f"{_DOCSTRING}|'''")
-    if not re.search(marks, text):
-        return
+def _parsed_comments(path: str, text: str, grammar: Grammar, marks: Iterable[int]) -> Iterator[Span]:
     from archlint.source_code.syntax.whole_file import FileTree
 
     tree = FileTree(path, text, grammar)
     position = 0
-    for mark in re.finditer(marks, text):
-        if mark.start() >= position and (comment := tree.comment_at(mark.start())):
+    for mark in marks:
+        if mark >= position and (comment := tree.comment_at(mark)):
             position = comment.end_byte
             yield comment.start_byte, position
 

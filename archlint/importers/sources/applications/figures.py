@@ -84,7 +84,7 @@ class LibraryValues:
 
     def __init__(self, use: LibraryUse) -> None:
         self.use = use
-        self._lookups = [_reader(name)(use) for name in use.library.reads]
+        self._lookups = [reader_of(name)(use) for name in use.library.reads]
 
     @cached_property
     def by_field(self) -> dict[str, LibraryValue]:
@@ -255,7 +255,7 @@ class LibraryValues:
         return True if matches and pattern.endswith("*") else None
 
 
-def _reader(place: str) -> Callable[[LibraryUse], Lookup]:
+def reader_of(place: str) -> Callable[[LibraryUse], Lookup]:
     module, _, function = READERS[place].partition(".")
     reader: Callable[[LibraryUse], Lookup] = getattr(import_module(f"{formats.__name__}.{module}"), function)
     return reader

@@ -14,6 +14,7 @@ import pytest
 from archlint.engine.session import Request
 from archlint.importers.importing import SourceRequest
 from archlint.queries.drafted import check_from
+from tests.support.code_noise import EDITS
 
 DB = "postgresql://shop:hunter2secret@db:5432/shop"
 
@@ -1041,6 +1042,16 @@ def test_figures(name, searched):
     imported = searched(files)
     assert {route: figure(imported.finished.data, route) for route in expected} == expected
     assert "hunter2" not in imported.text() + str([str(remark) for remark in imported.remarks])
+
+
+@pytest.mark.tier("ci", one_in=4)
+@pytest.mark.parametrize("edit", EDITS)
+@pytest.mark.parametrize("name", CASES)
+def test_comments_and_newer_syntax_change_no_figure(name, edit, searched):
+    files, expected = CASES[name]
+    words = ("max", "pool_size", "workers", "timeout", "retries", "SetMaxOpenConns", "@Retryable", "http://other")
+    imported = searched({path: edit(path, text, words) for path, text in files.items()})
+    assert {route: figure(imported.finished.data, route) for route in expected} == expected
 
 
 def checked(searched, files):
