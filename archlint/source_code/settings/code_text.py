@@ -13,7 +13,7 @@ from archlint.knowledge.grammars import grammar_of, grammars_by_suffix
 from archlint.production.parts import Origin
 from archlint.source_code.settings.mentions import Form, Mention
 from archlint.source_code.settings.text_reader import mention_in_text, string_in_line
-from archlint.source_code.syntax.comments import blank_comments
+from archlint.source_code.syntax.comments import LONG_STRING, STRING, blank_comments, without_spans
 from archlint.source_code.syntax.nodes import SyntaxNode
 
 if TYPE_CHECKING:
@@ -82,4 +82,18 @@ def statements_of(text: CodeText, suffix: str) -> SyntaxNode:
     """Return the whole tree of a file, whatever its name is. `suffix` chooses the grammar."""
     from archlint.source_code.syntax.whole_file import FileTree
 
-    return FileTree(text.name, text.text, grammars_by_suffix()[suffix]).node
+    tree = FileTree(text.name, text.text, grammars_by_suffix()[suffix])
+    if suffix == "py" and tree.root.has_error:  # its grammar rejects some continuation lines with little indentation
+        joined = FileTree(text.name, _without_line_breaks_in_brackets(text.text), tree.grammar)
+        return tree.node if joined.root.has_error else joined.node
+    return tree.node
+
+
+def _without_line_breaks_in_brackets(python: str) -> str:
+    spans = []
+    depth = 0
+    for token in re.finditer(rf"{LONG_STRING}|{STRING}|#.*|[][(){{}}\r\n]", python):
+        depth += (token[0] in "([{") - (token[0] in ")]}")
+        if depth > 0 and token[0][0] in "#\r\n":
+            spans.append(token.span())
+    return without_spans(python, spans, " ", line_break=" ")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 from archlint.source_code.settings.expressions import Evaluated, Evaluator
-from archlint.source_code.syntax.nodes import SyntaxNode
+from archlint.source_code.syntax.nodes import EMPTY, SyntaxNode
 
 
 class Script(Evaluator):
@@ -52,7 +52,12 @@ class Script(Evaluator):
             value = value.children[1]
         if statement.name:  # `+=` or `||=`
             value = SyntaxNode("operation", statement.name, (target, value))
-        self.assign(target, self.at_place(value, target) if is_certain else Evaluated(origin=self.place(target)))
+        is_unpacked = target.kind == "collection"  # `a, b = 1, 2`
+        has_values = value.kind == "collection" and len(value.children) == len(target.children)
+        values = value.children if has_values else [EMPTY] * len(target.children)
+        pairs = zip(target.children, values, strict=True) if is_unpacked else [(target, value)]
+        for name, evaluated in [(name, self.at_place(node if is_certain else EMPTY, name)) for name, node in pairs]:
+            self.assign(name, evaluated)
 
 
 def _may_assign(unparsed: SyntaxNode, word: SyntaxNode) -> bool:

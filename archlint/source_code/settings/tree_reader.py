@@ -50,7 +50,7 @@ class TreeReader:
         parts = self._parts(parent)
         if role == "call":  # Ruby's `pool.size`
             return raw == field_of(parent, "method") and raw.end_byte == parent.end_byte
-        is_qualified = role in ("member", "index") or (role == "group" and raw.end_byte == parent.end_byte)
+        is_qualified = role in ("member", "index", "optional") or (role == "group" and raw.end_byte == parent.end_byte)
         return parts[-1:] == [raw] and (is_qualified or (role in ("group", "list", "pair", "string") and not parts[1:]))
 
     def _given(self, start: int, name: Node, word: str) -> Mention | None:

@@ -14,17 +14,19 @@ Span = tuple[int, int]
 
 STRING = r"""(?:"(?:[^"\\\n]+|\\.)*"?|'(?:[^'\\\n]+|\\.)*'?|`[^`\n]*`?)"""
 """A string without its closing quote ends with its line, which keeps the search linear."""
-_LONG_STRING = r'''"""[\s\S]*?(?:"""|\Z)|''' + r"""'''[\s\S]*?(?:'''|\Z)"""
+LONG_STRING = r'''"""[\s\S]*?(?:"""|\Z)|''' + r"""'''[\s\S]*?(?:'''|\Z)"""
 _COMMENTS = {
     "#": r"#(?<!\S#)(?![\[{]).*",  # not an attribute of PHP, nor an interpolation of Ruby
     "//": r"//(?<![:\\]//).*",  # not a URL, nor the end of a regular expression
     "--": r"--.*",
     "/*": r"/\*(?<![\w*]/\*)[\s\S]*?(?:\*/|\Z)",  # not a glob
+    "/* /*": r"/\*(?>/\*[\s\S]*?(?:\*/|\Z)|[\s\S])*?(?:\*/|\Z)",  # with comments inside it
     "<!--": r"<!--[\s\S]*?(?:-->|\Z)",
     "=begin": r"=begin(?<![^\n]=begin)[\s\S]*?(?:\n=end|\Z)",
 }
 _DOCSTRING = '"""'
 _BEFORE_A_VALUE = "([{,=+%\\"
+_NESTING_COMMENTS = (".kt", ".scala", ".rs", ".swift")
 _MAX_MARKS = 5000
 """Grammars take quadratic time for a long run of comments, so a file with more of their marks gets the lexer."""
 
@@ -40,6 +42,8 @@ def comment_spans(path: str, text: str) -> Iterator[Span]:
         marks = [mark.start() for mark in islice(re.finditer(pattern, text), _MAX_MARKS)]
         if 0 < len(marks) < _MAX_MARKS:
             return _parsed_comments(path, text, grammar, marks)
+    if path.endswith(_NESTING_COMMENTS):
+        language = language._replace(comment_marks=("//", "/* /*"))
     return lexed_comments(text, language)
 
 
@@ -48,12 +52,12 @@ def blank_comments(path: str, text: str) -> str:
     return without_spans(text, comment_spans(path, text), " ")
 
 
-def without_spans(text: str, spans: Iterable[Span], filler: str = "") -> str:
-    """Return the text with `filler` for each character in the spans, except line breaks."""
+def without_spans(text: str, spans: Iterable[Span], filler: str = "", line_break: str = "\n") -> str:
+    """Return the text with `filler` for each character in the spans, and `line_break` for each of their line breaks."""
     parts: list[str] = []
     position = 0
     for start, end in spans:
-        parts += (text[position:start], "\n".join(filler * len(line) for line in text[start:end].split("\n")))
+        parts += (text[position:start], line_break.join(filler * len(line) for line in text[start:end].split("\n")))
         position = end
     return "".join([*parts, text[position:]])
 
@@ -81,7 +85,7 @@ def lexed_comments(text: str, language: Language) -> Iterator[Span]:
 def _code_until_comment(language: Language) -> re.Pattern[str]:
     """Return a pattern for code with its short strings. Its group is the comment or long string that ends the code."""
     marks = [mark for mark in language.comment_marks if mark in _COMMENTS]
-    ends = "|".join((_LONG_STRING, *(_COMMENTS[mark] for mark in marks)))
+    ends = "|".join((LONG_STRING, *(_COMMENTS[mark] for mark in marks)))
     starts = re.escape("".join(mark[0] for mark in marks))
     plain_code = rf"""[^"'`{starts}]+"""
     short_string_or_character = rf"(?!{ends})(?:{STRING}|.)"

@@ -90,6 +90,8 @@ class _FileLowering(Lowering):
 
     def _lower_call(self, raw: Node) -> SyntaxNode:
         call = super()._lower_call(raw)
+        if call.name == "freeze" and call.children[0].kind != "empty":  # it returns its object
+            return call.children[-1]
         is_attribute = call.kind == "call" and field_of(raw, "receiver") and not field_of(raw, "arguments", "block")
         return replace(call, kind="member") if is_attribute else call  # Ruby's `config.size`
 
