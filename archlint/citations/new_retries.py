@@ -29,19 +29,23 @@ def added_retried_writes(
     head = retried_writes(ApplicationCode(language, paths, lambda path: after(path).text), focus)
     for path, line in head.unfollowed:  # its new jobs, retries and writes still need a review
         debug("retries in %s:%d can't be followed", path, line + 1)
-    if not head.writes:
+    found = (*head.writes, *head.doubtful)
+    if not found:
         return []
     # The same retry may have taken another route before, or been in a file that no longer has it.
     if focus is not None:
         edited = (path for path in paths if is_source_code(path) and before(path).content != after(path).content)
-        focus = {*edited, *(path for write in head.writes for path in write.files)}
+        focus = {*edited, *(path for write in found for path in write.files)}
     base = retried_writes(ApplicationCode(language, paths, lambda path: before(path).text), focus)
     # Repairing a syntax error adds no risk.
     unknown = {path for path, _ in base.unfollowed} - {path for path, _ in head.unfollowed}
-    writes = (write for write in head.writes if unknown.isdisjoint(write.files))
-    added = [_located(write, after) for write in writes]
-    removed = [_located(write, before) for write in base.writes]
-    return unpaired(added, removed, _keys(before, after))
+    added = [_located(write, after) for write in found if unknown.isdisjoint(write.files)]
+    removed = [_located(write, before) for write in (*base.writes, *base.doubtful)]
+    # A doubt that becomes certain is a new risk.
+    certain = [[located for located in side if not located.write.doubt] for side in (added, removed)]
+    keys = _keys(before, after)
+    doubtful = (located for located in unpaired(added, removed, keys) if located.write.doubt)
+    return [*unpaired(certain[0], certain[1], keys), *doubtful]
 
 
 def _located(write: RetriedWrite, files: Snapshot) -> LocatedWrite:

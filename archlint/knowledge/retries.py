@@ -10,9 +10,10 @@ from pathlib import Path
 from archlint.knowledge.reading import CatalogueFile, Record
 from archlint.records import dataclass
 
+_PROVIDER_LISTS = ("key_in_params", "own_methods", "repeatable", "lookups", "balances", "full_amounts")
 _LIBRARY_LISTS = (
     "used", "marks", "methods", "errors", "excluded", "results", "attempts", "retries", "again", "stops", "counters",
-    "vetoes", "enabled_by",
+    "vetoes", "enabled_by", "ends", "delays", "enqueues", "enqueues_with",
 )  # fmt: skip
 
 
@@ -44,6 +45,7 @@ class PaymentProvider:
     """An SDK, whose `id` is its technology. Its `key` is in a separate argument, except in `key_in_params` languages.
 
     `repeatable` methods need no key. `lookups` can show an earlier payment, and `balances` shrink with each payment.
+    `full_amounts` are the fields with all that a payment has taken.
     `own_methods` show the provider even if the client has a neutral name.
     """
 
@@ -56,6 +58,7 @@ class PaymentProvider:
     repeatable: tuple[str, ...]
     lookups: tuple[str, ...]
     balances: tuple[str, ...]
+    full_amounts: tuple[str, ...]
     source: str
 
 
@@ -82,9 +85,11 @@ class RetryLibrary:
     errors      options that select the retried errors. `excluded` rule errors out, and `results` select responses
     attempts    options that count all attempts. `retries` count those after the first
     again       calls that run the job again
-    stops       errors that end the retries
+    stops       errors that end the retries. `ends` are the calls that do
+    delays      options with the time before a retry
+    enqueues    methods that enqueue a job. `enqueues_with` take options that override the job's own
     counters    names of the attempt number
-    vetoes      settings that archlint can't evaluate, so it gives no verdict
+    vetoes      settings that archlint can't evaluate, so it doesn't block
     enabled_by  texts, one of which must be in code that has the text `application`. A library leaves that to its users
     """
 
@@ -106,6 +111,10 @@ class RetryLibrary:
     vetoes: tuple[str, ...]
     application: str | None
     enabled_by: tuple[str, ...]
+    ends: tuple[str, ...]
+    delays: tuple[str, ...]
+    enqueues: tuple[str, ...]
+    enqueues_with: tuple[str, ...]
 
 
 @dataclass(frozen=True, slots=True)
@@ -139,7 +148,7 @@ def _build_provider(record: Record) -> PaymentProvider:
         key=record.text("key"),
         payments=tuple(map(_build_method, record.records("payments"))),
         source=record.text("source"),
-        **{name: record.texts(name) for name in ("key_in_params", "own_methods", "repeatable", "lookups", "balances")},
+        **{name: record.texts(name) for name in _PROVIDER_LISTS},
     )
     record.done()
     return provider

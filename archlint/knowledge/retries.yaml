@@ -16,9 +16,10 @@ providers:
       # A second full refund or final capture is rejected.
       - {does: refunds an amount, resource: refund, methods: [create, new], only_with: amount}
       - {does: captures an amount, resource: payment_intent, methods: [capture], only_with_false: final_capture}
-    repeatable: [capture, confirm, cancel, pay]
+    repeatable: [capture, confirm, cancel, pay, update, modify, delete]
     lookups: [list, search, all, amount_refunded, refunded]
-    balances: [balance]
+    balances: [balance, amount_refunded]
+    full_amounts: [amount, amount_captured, amount_received]
     source: stripe-python 17.2, stripe/_refund.py, _payment_intent.py, params/_payment_intent_capture_params.py; stripe/stripe-go, stripe.go
 
   - id: braintree
@@ -32,6 +33,7 @@ providers:
     own_methods: [sale]
     repeatable: [void, submit_for_settlement]
     lookups: [search, refund_ids]
+    full_amounts: [amount]
     source: braintree 4.48, braintree/transaction_gateway.py, error_codes.py
 
 # Each row is one failure, with the classes that catch it and the codes that it carries.
@@ -115,6 +117,7 @@ statuses:
 
 jobs:
   # `max_retries` and `acks_late` alone retry nothing. With `acks_late`, `Reject(requeue=True)` does.
+  # `autoretry_for` catches `Reject` like any other error. The `retry` of `apply_async` only repeats the publishing.
   - id: celery
     name: Celery
     marks: [task, shared_task, periodic_task, Task]
@@ -123,7 +126,8 @@ jobs:
     excluded: [dont_autoretry_for]
     retries: [max_retries]
     again: [retry]
-    stops: [Ignore, Reject]
+    stops: [Ignore]
+    delays: [countdown, default_retry_delay]
     counters: [request.retries]
     source: celery 5.7, app/autoretry.py, app/base.py, worker/request.py
   - id: dramatiq
@@ -134,6 +138,8 @@ jobs:
     excluded: [throws]
     retries: [max_retries]
     vetoes: [retry_when]
+    enqueues: [send, message]
+    enqueues_with: [send_with_options, message_with_options]
     counters: [options.retries]
     source: dramatiq 2.2.1, middleware/retries.py
   - id: sidekiq
@@ -143,7 +149,9 @@ jobs:
     by_default: true
     retries: [retry, max_retries]
     vetoes: [":kill", ":discard"]  # results of `sidekiq_retry_in`
-    source: sidekiq/sidekiq, lib/sidekiq/job_retry.rb
+    enqueues: [perform_async, perform_in, perform_at, perform_bulk]
+    enqueues_with: [set]
+    source: sidekiq/sidekiq, lib/sidekiq/job_retry.rb, job_util.rb
   - id: active-job
     name: Active Job
     marks: ["ActiveJob::Base", ApplicationJob]
@@ -152,6 +160,7 @@ jobs:
     excluded: [discard_on, rescue_from]
     attempts: [attempts]
     again: [retry_job]
+    delays: [wait]
     counters: [executions]
     source: rails/rails, activejob/lib/active_job/exceptions.rb
   # A stalled job also runs again, but that takes a lost worker.
@@ -161,21 +170,24 @@ jobs:
     methods: [process]
     attempts: [attempts]
     stops: [UnrecoverableError]
+    ends: [discard]  # until version 6
     counters: [attemptsMade, attemptsStarted]
-    source: bullmq 6.9, classes/job.js, queue.js
+    source: bullmq 5.81 and 6.9, classes/job.js, queue.js
   - id: laravel
     name: Laravel
     marks: [ShouldQueue, ShouldQueueAfterCommit]
     methods: [handle, __invoke]
     attempts: [tries]
     again: [release]
+    ends: [fail, delete]
+    delays: [backoff]
+    vetoes: [FailOnException, ThrottlesExceptions, "->tries = "]
     counters: [self.attempts, job.attempts]
-    source: laravel/framework, src/Illuminate/Queue/Worker.php, Console/WorkCommand.php
+    source: laravel/framework, src/Illuminate/Queue/Worker.php, InteractsWithQueue.php, Middleware/FailOnException.php, Console/WorkCommand.php
   - id: asynq
     name: Asynq
     marks: ["*asynq.Task"]
     by_default: true
-    vetoes: [MaxRetry(0)]
     stops: [SkipRetry, RevokeTask]
     counters: [GetRetryCount]
     source: hibiken/asynq, client.go, processor.go

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Iterator
 
 from archlint.fix import Alternative, Fix
 from archlint.phrases import listed, listed_fields
-from archlint.plugin import WARNING, Trait, check
+from archlint.plugin import WARNING, Trait, check, show
 from archlint.production.blind_spots import how_to_paste
 from archlint.production.cited_code import ChangedCode, UncitedPayment
 from archlint.production.findings import FileFinding
@@ -118,16 +119,18 @@ def uncited_code(write: UncitedPayment) -> Iterator[FileFinding]:
     - A Stripe or Braintree payment is retried after a lost response, without a stable idempotency key.
     - Any write's idempotency key is generated inside its retry.
 
-    Other new jobs, schedules, retries and provider writes are named, and make the verdict "Needs review". The check
-    only applies if the manifest cites code, and only to the languages that it cites.
+    A guard only protects the write if the value that is saved before it makes the next attempt skip it. A guard or a
+    job's retry option that archlint can't evaluate makes the verdict "Needs review", as do other new jobs, schedules,
+    retries and provider writes. The check only applies if the manifest cites code, and only to the languages that it
+    cites.
 
     Why it matters: a lost response looks like a failure, although the write was applied. The provider only recognises
     the next attempt if it has the same key. A key that an SDK generates only covers that SDK's own retries.
 
     At 3 AM: the provider was slow for ten minutes, and hundreds of customers have paid twice.
 
-    How to fix: derive the idempotency key from the record's ID, and send it on every attempt. Then add the call to the
-    manifest, with an origin that cites it.
+    How to fix: derive the idempotency key from the record's ID, and send it on every attempt. End the retries before
+    the provider expires the key. Then add the call to the manifest, with an origin that cites it.
 
     When it is wrong: the write is protected in a way that archlint can't follow, or the retry never reaches it. Add the
     printed ignore comment, with your reason.
@@ -182,7 +185,26 @@ def uncited_code(write: UncitedPayment) -> Iterator[FileFinding]:
         at=write.at,
         summary=summary,
         message=f"{call} {problem}, so it may {harm} after a lost response ({write.reason}, {write.retried_at})",
-        remedy=f"{fix} Then add the call to the manifest, with `read {write.citation}` for its `idempotency` "
-        "under `origins`.",
+        remedy=f"{fix}{_retry_limit(write)} Then add the call to the manifest, with `read {write.citation}` for its "
+        "`idempotency` under `origins`.",
         related=tuple(related),
     )
+
+
+def _retry_limit(write: UncitedPayment) -> str:
+    """Return the advice to end the retries before the provider expires the key, or "" unless they outlast it."""
+    from archlint.analysis.duplicates.key_windows import key_lifetime
+    from archlint.analysis.timing.backoff import retries_within
+    from archlint.knowledge.catalogue import catalogue_with
+
+    provider = catalogue_with().technology(write.provider)
+    library = catalogue_with().technology(write.backoff_of)
+    lifetime = key_lifetime([provider])
+    if provider is None or lifetime is None:
+        return ""
+    fitting, default = retries_within(lifetime.amount, library) if library and library.backoffs else (sys.maxsize, 0.0)
+    if write.delay:
+        fitting = int(lifetime.amount // write.delay)
+    if (write.retries or default) <= fitting:
+        return ""
+    return f" Stop retrying within {show(lifetime.amount, 's')}, because {provider.name} may expire the key after that."

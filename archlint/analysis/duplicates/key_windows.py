@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from itertools import filterfalse
 from typing import TYPE_CHECKING
 
@@ -35,7 +35,7 @@ from archlint.system.elements import NONE, Call, Caller, Consume, External, Flow
 
 if TYPE_CHECKING:
     from archlint.analysis.timing.backoff import RetrySchedule
-    from archlint.knowledge.technology import Limit
+    from archlint.knowledge.technology import Limit, Technology
 
 _KEY_LIFETIME = "idempotency_key_lifetime"
 """The id of the limit by which the file of a provider says how long it keeps a key."""
@@ -105,8 +105,12 @@ def _window_of_broker(publish: Publish) -> KeyWindow | None:
 
 def window_of_provider(call: Call) -> Limit | None:
     """Return the shortest documented time for which a provider that the call goes to keeps a key."""
-    providers = filter(None, (known_technology(target) for target in call.targets if isinstance(target, External)))
-    limits = (limit for provider in providers for limit in provider.limits_named(_KEY_LIFETIME))
+    return key_lifetime(known_technology(target) for target in call.targets if isinstance(target, External))
+
+
+def key_lifetime(providers: Iterable[Technology | None]) -> Limit | None:
+    """Return the shortest documented time for which one of these providers keeps a key, or None."""
+    limits = (limit for provider in filter(None, providers) for limit in provider.limits_named(_KEY_LIFETIME))
     return min(limits, key=lambda limit: limit.amount, default=None)
 
 

@@ -6,6 +6,7 @@ import math
 from bisect import bisect_right
 from collections.abc import Iterator, Mapping
 from functools import partial
+from itertools import accumulate
 
 from archlint.analysis.settings.configuration import Setting, flag, time
 from archlint.analysis.settings.stated_settings import StatedSettings
@@ -61,6 +62,14 @@ class RetrySchedule(NamedTuple):
     def setting_value(self, deliveries: int) -> int:
         """Return the value of the technology's own setting that allows so many deliveries."""
         return deliveries - _uncounted_attempts(self.backoff)
+
+
+def retries_within(seconds: float, technology: Technology) -> tuple[int, float]:
+    """Return how many retries end within the time with a technology's default backoff, and how many it makes."""
+    backoff = next(backoff for backoff in technology.backoffs if backoff.when is None)
+    elapsed = list(accumulate(_longest_delays(backoff, _GROWING_DELAYS)))
+    counts = (_as_count(default.value) for default in technology.defaults if default.field == "max_deliveries")
+    return bisect_right(elapsed, seconds), (next(counts, None) or 1) - 1
 
 
 def _longest_delays(backoff: Backoff, retries: int) -> Iterator[float]:

@@ -20,8 +20,14 @@ _NEW_WORK = {
     "retry": "a new retry ({place}). Declare its attempts",
     "write": "a new write to another service ({place}). Describe the call",
     "payment": "a new payment ({place}). Describe the call and its idempotency key",
+    "guard": "a write that a retry may duplicate ({place}), because archlint can't evaluate its guard. "
+    "Check that a second attempt skips it, declare its `idempotency`",
+    "retry-option": "a write that a retry may duplicate ({place}), because archlint can't evaluate its job's retry "
+    "option. Send a stable idempotency key unless the job runs only once, declare its `idempotency`",
+    "effect": "a retried write without a stable idempotency key ({place}). "
+    "Check that repeating it changes nothing, declare its `idempotency`",
 }
-_RISKIEST_WORK = ("payment", "retry")
+_RISKIEST_WORK = ("payment", "retry", "guard", "retry-option", "effect")
 _CHANGE_TEMPLATES = {
     "changed": "Code changed: {place}, which implements {values}.{happening} "
     "Check that the manifest is still right ({declared_at}).",

@@ -66,6 +66,15 @@ def is_claim(call: Term) -> bool:
     return is_named_so or _is_conditional_update(call)
 
 
+def is_insert(call: Term) -> bool:
+    """Return whether a call may add a row. `save` only does if its record is new."""
+    if call.kind != "call" or is_named("repeatable method", call.name):
+        return False
+    has_new_row = any(part.kind == "new" for part in call.parts)
+    is_saving = has_verb("inserts", call.name) and (has_new_row or not has_verb("commits", call.name))
+    return is_saving or (is_claim(call) and not _is_conditional_update(call))
+
+
 def locks_row(term: Term) -> bool:
     """Return whether a step of a query locks what it reads, as `SELECT ... FOR UPDATE` does."""
     names = [term.name, *(option.label for option in _options_of(term))]

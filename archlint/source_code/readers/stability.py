@@ -5,11 +5,12 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
+from archlint.source_code.readers.markers import is_claim, is_insert
 from archlint.source_code.readers.outcomes import Happening
 from archlint.source_code.tracing.calls import is_call_named, is_computing, is_retry, is_sending
 from archlint.source_code.tracing.terms import CALLS, SETUP, Term, property_name
 from archlint.source_code.tracing.trace import CodeTrace
-from archlint.source_code.vocabulary import has_verb, is_named, plain
+from archlint.source_code.vocabulary import has_part, has_verb, is_named, plain
 
 
 def ingredients_of(value: Term, trace: CodeTrace) -> list[Term]:
@@ -70,8 +71,29 @@ def renewed_terms(value: Term, retry: Term | None, counters: Sequence[str], trac
         if is_inside and (happening is Happening.RANDOM or (happening is Happening.CLOCK and term in exact)):
             if plain(term.name) != "today" and (term.receiver.name, term.name) != ("Date", "current"):
                 yield term
-        elif _counts_attempts(term, retry, counters, trace):
+        elif _counts_attempts(term, retry, counters, trace) or is_id_of_new_row(term, retry, trace):
             yield term
+
+
+def is_id_of_new_row(term: Term, retry: Term | None, trace: CodeTrace) -> bool:
+    """Return whether a term is the ID that a database gives a row, which each attempt of the retry inserts."""
+    if term.kind != "member" or not is_named("row id", property_name(term.name)):
+        return False
+    row = term.receiver.receiver if term.receiver.name == "0" else term.receiver
+    calls = (step.term for step in trace.steps if step.term is row or (row.kind == "new" and row in step.term.parts))
+    insert = next((call for call in calls if is_insert(call) and not is_claim(call)), None)
+    if insert is None or not (retry is None or (retry in insert.scopes and retry in row.scopes)):
+        return False
+    # The code may choose the ID, or make the insert idempotent.
+    given = (part for argument in (*insert.arguments, *row.arguments) for part in argument.walk(_literal_parts))
+    return not any(
+        is_named("row id", part.label) or has_part("key", part.label) for part in given if part.kind == "pair"
+    )
+
+
+def _literal_parts(term: Term) -> Sequence[Term]:
+    is_holder = term.kind in ("collection", "new") or (term.kind == "pair" and is_named("saved values", term.label))
+    return term.parts if is_holder else ()
 
 
 def _certain_parts(term: Term, trace: CodeTrace) -> Sequence[Term]:

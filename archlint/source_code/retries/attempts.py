@@ -14,6 +14,7 @@ from archlint.source_code.syntax.modules import CodeDefinition
 from archlint.source_code.syntax.nodes import EMPTY, SyntaxNode, UnverifiableError
 from archlint.source_code.tracing.conditions import ALWAYS, Condition
 from archlint.source_code.tracing.terms import NOTHING, Term
+from archlint.source_code.tracing.trace import Step
 from archlint.source_code.tracing.tracer import Closure, Tracer
 from archlint.source_code.vocabulary import has_verb, has_word, is_named
 
@@ -48,6 +49,7 @@ class TryBlock:
         self.body = body
         self.scopes = scopes
         self.clauses: list[CatchClause] = []
+        self.cleanup: list[Step] = []
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,6 +78,7 @@ class AttemptTracer(Tracer):
         self._detours = 0
         self._tries: tuple[TryBlock, ...] = ()
         self._starting: TryBlock | None = None
+        self._cleanups: dict[SyntaxNode, TryBlock] = {}
 
     def verdict_of(self, predicate: Term) -> Condition:
         """Return the condition under which a function returns true for an error."""
@@ -112,11 +115,12 @@ class AttemptTracer(Tracer):
         return value
 
     def _follow_try(self, node: SyntaxNode) -> Term:
-        body, _, *catches = node.children
+        body, cleanup, *catches = node.children
         start = self.memory.path
         block = self._starting = TryBlock(body, self.memory.scopes)
         first_test = len(self.trace.tests)
         first_retry = len(self.frame.exits["retry"])
+        self._cleanups[cleanup] = block
         value = super()._follow_try(node)
         for catch, raised in zip(catches, self.trace.tests[first_test:], strict=False):
             with self._aside():
@@ -135,7 +139,10 @@ class AttemptTracer(Tracer):
         if self._starting and node is self._starting.body:
             self._tries = self._starting, *outer
             self._starting = None
+        first_step = len(self.trace.steps)
         ended = super().follow(node, condition)
+        if node is not EMPTY and node in self._cleanups:
+            self._cleanups[node].cleanup = self.trace.steps[first_step:]
         self._tries = outer
         return ended
 

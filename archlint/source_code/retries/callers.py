@@ -93,11 +93,19 @@ class CallerSearch:
         for current in routes:
             if not self._focus.isdisjoint(current.files) or not self._focus_names.isdisjoint(current.entry.words):
                 return True
+            if self._may_be_enqueued(current.entry):
+                return True
             for longer in self._longer_routes(current):
                 if longer.length < seen.get(longer.entry, _MAX_FILES + 1):
                     seen[longer.entry] = longer.length
                     routes.append(longer)
         return False
+
+    def _may_be_enqueued(self, entry: CodeDefinition) -> bool:
+        """Return whether the focus may enqueue a job, whose other places may have disabled its retries."""
+        methods = (method for job in retry_facts().jobs.values() for method in job.enqueues)
+        calls = [f"{entry.owner or entry.name}.{method}" for method in methods]
+        return any(call in self._code.read(path) for path in self._focus or () for call in calls)
 
     @cached_property
     def _focus_names(self) -> set[str]:

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
+from enum import StrEnum
+from itertools import chain
 
 from archlint.knowledge.retries import PaymentProvider
 from archlint.records import dataclass
@@ -10,12 +12,12 @@ from archlint.source_code.budget import RunBudget
 from archlint.source_code.retries.application import ApplicationCode
 from archlint.source_code.retries.attempts import AttemptTracer
 from archlint.source_code.retries.callers import CallerSearch, CallRoute, may_repeat
-from archlint.source_code.retries.failures import failures_of_write, later_failures
+from archlint.source_code.retries.failures import AttemptFailure, failures_of_write, later_failures
 from archlint.source_code.retries.following import follow_definition
 from archlint.source_code.retries.jobs import go, node, php, python, ruby
 from archlint.source_code.retries.loops import recursions, retry_loops
 from archlint.source_code.retries.payments import provider_of
-from archlint.source_code.retries.precautions import asks_provider, is_marked_before
+from archlint.source_code.retries.precautions import NextAttempt, asks_provider
 from archlint.source_code.retries.propagation import Propagation, retries_after_success
 from archlint.source_code.retries.rules import RetryRule
 from archlint.source_code.retries.wrappers import wrapping_retries
@@ -23,8 +25,9 @@ from archlint.source_code.retries.writes import TracedWrite, is_exposed, is_open
 from archlint.source_code.syntax.modules import CodeDefinition
 from archlint.source_code.syntax.nodes import UNVERIFIABLE
 from archlint.source_code.tracing.calls import is_sending
-from archlint.source_code.tracing.terms import CodeLine, Term
-from archlint.source_code.vocabulary import has_word
+from archlint.source_code.tracing.terms import NOTHING, CodeLine, Term
+from archlint.source_code.tracing.trace import Step
+from archlint.source_code.vocabulary import has_verb, has_word
 
 _MAX_CALLS = 7
 _MAX_TRACES = 500
@@ -39,12 +42,21 @@ _JOB_RULES = {
 }
 
 
+class Doubt(StrEnum):
+    """What can't be evaluated, so that a write may or may not be duplicated."""
+
+    GUARD = "guard"
+    RETRY = "retry-option"
+    EFFECT = "effect"
+
+
 @dataclass(frozen=True, slots=True)
 class RetriedWrite:
     """A call at `place` in `function`, which the job or function `unit` repeats.
 
     `does` describes a payment, and is empty for another write. `renewed_at` is where its key gets a new value in each
     attempt, or None if it has no key. `queue` is the ID of the job's library. `files` are all that were traced.
+    The job has up to `retries`, each after `delay` seconds or as the technology `backoff_of` waits. None is unknown.
     """
 
     place: CodeLine
@@ -57,13 +69,21 @@ class RetriedWrite:
     reason: str
     queue: str
     files: frozenset[str]
+    retries: float | None
+    delay: float | None
+    backoff_of: str
+    doubt: Doubt | None
 
 
 @dataclass(frozen=True, slots=True)
 class RetriedWrites:
-    """The `writes` that were found, and the definitions that can't be parsed or are too complex to follow."""
+    """The `writes` that were found, and the definitions that can't be parsed or are too complex to follow.
+
+    The `doubtful` ones may be protected, so they only need a review.
+    """
 
     writes: tuple[RetriedWrite, ...]
+    doubtful: tuple[RetriedWrite, ...]
     unfollowed: tuple[CodeLine, ...]
 
 
@@ -87,7 +107,7 @@ class _WriteSearch:
     def __init__(self, code: ApplicationCode) -> None:
         self._code = code
         self._budget = RunBudget()
-        self._found: dict[tuple[CodeLine, CodeLine, str], RetriedWrite] = {}
+        self._found: dict[tuple[CodeLine, CodeLine, str, str], RetriedWrite] = {}
         self._traced: set[tuple[CodeDefinition, frozenset[str]]] = set()
         self._exposed: set[CodeDefinition] = set()
         self._unfollowed: set[CodeDefinition] = set()
@@ -110,15 +130,19 @@ class _WriteSearch:
         for route in self._grown.values():
             if may_repeat(route.entry, self._code):
                 self._trace(route)
-        writes = (self._found[key] for key in sorted(self._found))
-        return RetriedWrites(tuple(writes), tuple(sorted(entry.place for entry in self._unfollowed)))
+        found = [self._found[key] for key in sorted(self._found)]
+        writes = tuple(write for write in found if not write.doubt)
+        doubtful = tuple(write for write in found if write.doubt)
+        return RetriedWrites(writes, doubtful, tuple(sorted(entry.place for entry in self._unfollowed)))
 
     def _trace(self, route: CallRoute) -> None:
         try:
             with self._budget.for_one_citation():
                 tracer = follow_definition(route.entry, self._code, _deciding_terms, route.files, route.names)
                 for write in _retried_in(tracer):
-                    self._found.setdefault((write.place, write.retried_at, write.queue and write.unit), write)
+                    self._found.setdefault(
+                        (write.place, write.retried_at, write.queue and write.unit, write.doubt or ""), write
+                    )
                 if is_exposed(tracer):
                     self._exposed.add(route.entry)
         except UNVERIFIABLE:
@@ -127,12 +151,21 @@ class _WriteSearch:
 
 def _retried_in(tracer: AttemptTracer) -> Iterator[RetriedWrite]:
     for write in writes_in(tracer):
+        doubtful = []
         for rule in _rules_around(write, tracer):
             counters = rule.library.counters if rule.library else ()
             renewed_at = write.key.renewed_in(rule.scope, counters) if write.key else None
-            if (renewed_at or not write.key) and _is_repeated(write, rule, tracer):
-                yield _result(write, rule, renewed_at, tracer)
+            is_repeated = _is_repeated(write, rule, tracer) if renewed_at or not write.key else False
+            if is_repeated is False:
+                continue
+            doubts = {Doubt.GUARD: not is_repeated, Doubt.RETRY: rule.is_doubtful, Doubt.EFFECT: write.is_doubtful}
+            result = _result(write, rule, renewed_at, next(filter(doubts.get, doubts), None), tracer)
+            if not result.doubt:
+                yield result
                 break
+            doubtful.append(result)
+        else:
+            yield from doubtful[:1]
 
 
 def _deciding_terms(tracer: AttemptTracer) -> Iterator[Term]:
@@ -166,6 +199,8 @@ def _terms_of_precautions(write: TracedWrite, tracer: AttemptTracer) -> Iterator
             yield from term.walk()
     for test in tracer.trace.tests_in(write.step.condition):
         yield from test.chain()
+    earlier = (step.term for step in tracer.trace.steps[: write.step.order] if step.is_statement)
+    yield from (call for call in earlier if has_verb("changes a state", call.name) or call.name.endswith("!"))
 
 
 def _rules_around(write: TracedWrite, tracer: AttemptTracer) -> Iterator[RetryRule]:
@@ -176,20 +211,31 @@ def _rules_around(write: TracedWrite, tracer: AttemptTracer) -> Iterator[RetryRu
         yield from job_retries(write.step, tracer)
 
 
-def _is_repeated(write: TracedWrite, rule: RetryRule, tracer: AttemptTracer) -> bool:
-    """Return whether the rule can run the write again after it was applied."""
-    step = write.step
-    trace = tracer.trace
+def _is_repeated(write: TracedWrite, rule: RetryRule, tracer: AttemptTracer) -> bool | None:
+    """Return whether the rule can run the write again after it was applied, or None if a guard may prevent that."""
     if asks_provider(write, rule, tracer):
         return False
+    is_repeated: bool | None = False
+    for failure in _retried_failures(write.step, rule, tracer):
+        repeats = NextAttempt(write.step, failure, rule, tracer).repeats_write()
+        if repeats:
+            return True
+        if repeats is None:
+            is_repeated = None
+    return is_repeated
+
+
+def _retried_failures(write: Step, rule: RetryRule, tracer: AttemptTracer) -> Iterator[AttemptFailure]:
     propagation = Propagation(rule, tracer)
-    for failures in (failures_of_write(step, tracer), later_failures(step, rule, tracer)):
-        if failure := next(filter(propagation.retries_after, failures), None):
-            return not is_marked_before(failure.order, step, rule, trace)
-    return retries_after_success(step, rule, trace) and not is_marked_before(rule.order or 0, step, rule, trace)
+    for failure in chain(failures_of_write(write, tracer), later_failures(write, rule, tracer)):
+        yield from propagation.retries_after(failure)
+    if retries_after_success(write, rule, tracer.trace):
+        yield AttemptFailure(NOTHING, frozenset(), rule.again, rule.order or 0, (), ())
 
 
-def _result(write: TracedWrite, rule: RetryRule, renewed_at: CodeLine | None, tracer: AttemptTracer) -> RetriedWrite:
+def _result(
+    write: TracedWrite, rule: RetryRule, renewed_at: CodeLine | None, doubt: Doubt | None, tracer: AttemptTracer
+) -> RetriedWrite:
     call = write.step.term
     path, line = call.place
     followed = tracer.trace.followed
@@ -205,4 +251,8 @@ def _result(write: TracedWrite, rule: RetryRule, renewed_at: CodeLine | None, tr
         reason=rule.reason,
         queue=rule.library.id if rule.job and rule.library else "",
         files=frozenset(found.module.path for found in followed),
+        retries=rule.retries,
+        delay=rule.delay,
+        backoff_of=rule.backoff_of or (rule.library.id if rule.library else ""),
+        doubt=doubt,
     )

@@ -27,7 +27,8 @@ _HTTP = "http"
 class AttemptFailure:
     """An error of `call`, at the step `order` on the path `condition`. `names` are its classes and codes.
 
-    It `is_returned` as a value or a status code, and otherwise thrown into `tries`.
+    It `is_returned` as a value or a status code, and otherwise thrown into `tries`, from inside `scopes`. On its way to
+    a retry, it has ended the `unwound` scopes, and run the steps of `handling` under their conditions.
     """
 
     call: Term
@@ -35,7 +36,10 @@ class AttemptFailure:
     condition: Condition
     order: int
     tries: tuple[TryBlock, ...]
+    scopes: tuple[Term, ...]
     is_returned: bool = False
+    unwound: frozenset[Term] = frozenset()
+    handling: tuple[tuple[Step, Condition], ...] = ()
 
 
 def failures_of_write(write: Step, tracer: AttemptTracer) -> Iterator[AttemptFailure]:
@@ -46,7 +50,7 @@ def failures_of_write(write: Step, tracer: AttemptTracer) -> Iterator[AttemptFai
         if cause is not ErrorCause.RATE_LIMIT:
             yield _failure(write, names, write.condition, tracer)
         if cause is ErrorCause.SERVER_ERROR and source == _HTTP:  # most clients don't raise for a status
-            yield AttemptFailure(write.term, names, write.condition, write.order, (), is_returned=True)
+            yield AttemptFailure(write.term, names, write.condition, write.order, (), (), is_returned=True)
 
 
 def later_failures(write: Step, rule: RetryRule, tracer: AttemptTracer) -> Iterator[AttemptFailure]:
@@ -68,7 +72,8 @@ def later_failures(write: Step, rule: RetryRule, tracer: AttemptTracer) -> Itera
         # An error that depends on the result is meant for a write that has failed.
         is_independent = all(test.kind != "raises" and write.term not in test.walk() for test in tests)
         if throw.order > write.order and condition != NEVER and rule.covers(throw.scopes) and is_independent:
-            yield AttemptFailure(NOTHING, thrown_classes(throw, tracer), condition, throw.order, throw.tries)
+            names = thrown_classes(throw, tracer)
+            yield AttemptFailure(NOTHING, names, condition, throw.order, throw.tries, throw.scopes)
     if _is_in_batch(write, rule, tracer):
         for names in _errors_of_call(write.term, tracer):
             yield replace(_failure(write, names, write.condition, tracer), order=len(trace.steps))
@@ -83,8 +88,9 @@ def _is_in_batch(write: Step, rule: RetryRule, tracer: AttemptTracer) -> bool:
 
 def _failure(step: Step, names: frozenset[str], condition: Condition, tracer: AttemptTracer) -> AttemptFailure:
     tries = tracer.tries_around.get(step.term, ())
+    names |= _root_classes(tracer)
     return AttemptFailure(
-        step.term, names | _root_classes(tracer), condition, step.order, tries, returns_errors(tracer.trace)
+        step.term, names, condition, step.order, tries, step.term.scopes, returns_errors(tracer.trace)
     )
 
 

@@ -162,6 +162,25 @@ def moves_money(write: Step, payment: PaymentMethod, trace: CodeTrace) -> bool:
     return any(method_name(call.name) == payment.only_with and write.term in call.walk() for call in later)
 
 
+def refunds_everything(write: Step, provider: PaymentProvider, payment: PaymentMethod, trace: CodeTrace) -> bool | None:
+    """Return whether a refund's amount is that of the charge itself, or None if it is our own record's copy of it."""
+    if payment.only_with != "amount":
+        return False
+    amounts = _values_named("amount", write, trace) or write.term.arguments[payment.position :][:1]
+    if len(amounts) != 1 or amounts[0].kind != "member" or not is_one_of(amounts[0].name, provider.full_amounts):
+        return False
+    charge = amounts[0].receiver
+    references = [passed.value for passed in values_reaching(write, trace) if not is_free_data(passed)]
+    fields = [value for value in references if value.kind == "member" and value.receiver.identity == charge.identity]
+    lookups = [call for call in charge.chain() if is_one_of(call.name, ["retrieve", "get", "find"]) and call.arguments]
+    is_from_provider = any(has_word("payment record", call.receiver.name) for call in lookups)
+    ids = {call.arguments[0].spelling for call in lookups if is_from_provider}
+    if any(property_name(field.name) == "id" for field in fields) or any(value.spelling in ids for value in references):
+        return True
+    names = [charge.name, *(name for name, _ in trace.variables.get(charge, ()))]
+    return None if any(has_word("payment record", name) for name in names) else False
+
+
 def _values_named(name: str, write: Step, trace: CodeTrace) -> list[Term]:
     passed = (value for value in values_reaching(write, trace) if not is_free_data(value))
     values = [value.value for value in passed if value.name == plain(name)]

@@ -2,15 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+import math
+import re
+from collections.abc import Iterable, Iterator, Sequence
 
 from archlint.knowledge.retries import RetryLibrary
-from archlint.records import dataclass
+from archlint.records import dataclass, replace
+from archlint.source_code.readers.quantities import quantity_of
+from archlint.source_code.retries.application import ApplicationCode
 from archlint.source_code.retries.attempts import AttemptTracer, class_names
+from archlint.source_code.retries.following import terms_of
 from archlint.source_code.retries.payments import is_one_of
 from archlint.source_code.tracing.calls import is_call_named
 from archlint.source_code.tracing.conditions import ALWAYS, NEVER, Condition
-from archlint.source_code.tracing.terms import NOTHING, SELF, CodeLine, Term
+from archlint.source_code.tracing.terms import LITERALS, NOTHING, SELF, CodeLine, Term
+from archlint.source_code.vocabulary import is_named
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,7 +35,8 @@ class RetryRule:
     """Repeats the code in `scope`, or else the whole trace.
 
     It does so after `errors` that leave that code and aren't `excluded`, and whenever `again` is true. If a call asks
-    for the retry, `order` is its step. `job` names the job that is retried.
+    for the retry, `order` is its step. `job` names the job that is retried, up to `retries` times and after `delay`
+    seconds each. None is the library's default. It `is_doubtful` if an option that may disable it can't be evaluated.
     """
 
     place: CodeLine
@@ -41,9 +48,36 @@ class RetryRule:
     again: Condition = NEVER
     order: int | None = None
     job: str = ""
+    again_raises: bool = False
+    retries: float | None = None
+    delay: float | None = None
+    backoff_of: str = ""
+    is_doubtful: bool = False
 
     def covers(self, scopes: tuple[Term, ...]) -> bool:
         return self.scope is None or self.scope in scopes
+
+    def is_ended_by(self, call: Term) -> bool:
+        """Return whether a call gives the job up, as Laravel's `$this->fail()` does."""
+        return self.library is not None and call.name in self.library.ends and _is_on_job(call)
+
+    def limited_by(self, limits: Sequence[Term], *, counts_first: bool = False) -> Iterator[RetryRule]:
+        """Yield the rule with the first of these limits, if there is one, unless that leaves a single attempt."""
+        limit = limits[0] if limits else Term("constant", "true")
+        count = count_of(limit)
+        if is_named("no limit", limit.name):
+            yield replace(self, retries=math.inf)
+        elif count is None and limit.kind != "constant":
+            yield replace(self, is_doubtful=True)
+        elif limit.name == "true":
+            yield self
+        elif count is not None and count > counts_first:
+            yield replace(self, retries=count - counts_first)
+
+    def delayed_by(self, delays: Sequence[Term]) -> RetryRule:
+        """Return the rule with the first of these delays, if that is a known time."""
+        quantity = quantity_of(delays[0]) if delays else None
+        return replace(self, delay=quantity.value) if quantity else self
 
 
 def class_filters(values: Iterable[Term]) -> tuple[ErrorFilter, ...]:
@@ -68,11 +102,39 @@ def count_of(value: Term) -> int | None:
     return int(value.name) if is_number else None
 
 
-def requested_retries(tracer: AttemptTracer, library: RetryLibrary, job: str) -> Iterator[RetryRule]:
-    """Yield a rule for each call by which a job asks to run again, such as `self.retry()`."""
+def limits_in(options: Sequence[str], arguments: Sequence[Term]) -> list[Term]:
+    """Return the values of these options, or else the arguments that may hold them unseen."""
+    items = (
+        term for argument in arguments for term in (argument.parts if argument.kind == "collection" else [argument])
+    )
+    return values_of(options, arguments) or [item for item in items if item.kind not in ("pair", "callback", *LITERALS)]
+
+
+def limits_at_enqueues(job: str, library: RetryLibrary, code: ApplicationCode) -> Iterator[list[Term]]:
+    """Yield the retry limit of each place that enqueues a job. It is empty where the job's own applies."""
+    calls = [f"{job}.{method}" for method in library.enqueues_with]
+    terms = (term for found in code.definitions_with(*calls) for term in terms_of(found, code))
+    # Where the job is a known function, only the line has its name.
+    sites = [call for call in terms if call.name in library.enqueues_with and job in code.line_at(call.place)]
+    yield from (limits_in(library.retries, site.arguments) for site in sites)
+    plain_call = re.compile(rf"(?m)^[^#\n]*?\b{re.escape(job)}\s*+\.(?:{'|'.join(library.enqueues)})\b")
+    is_scheduled = any(job in text for text in code.settings.values())
+    if not sites or is_scheduled or any(plain_call.search(code.read(path)) for path in code.having(job)):
+        yield []
+
+
+def requested_retries(tracer: AttemptTracer, library: RetryLibrary, job: str) -> Iterator[tuple[RetryRule, Term]]:
+    """Yield each call by which a job asks to run again, such as `self.retry()`, after its rule."""
     for step in tracer.trace.steps:
         call = step.term
-        is_on_job = call.receiver in (NOTHING, SELF) or call.receiver.kind in ("function", "input")
-        if call.name in library.again and is_on_job and 0 not in map(count_of, values_of(library.retries, [call])):
+        if call.name in library.again and _is_on_job(call):
             reason = f"retried by `{call.name}()`"
-            yield RetryRule(call.place, reason, library, again=step.condition, order=step.order, job=job)
+            yield RetryRule(call.place, reason, library, again=step.condition, order=step.order, job=job), call
+
+
+def _is_on_job(call: Term) -> bool:
+    owner = call.receiver
+    is_own = owner in (NOTHING, SELF) or owner.kind in ("function", "input")
+    return call.kind == "call" and (
+        is_own or owner.name == "job" or (owner.kind == "item" and owner.parts[0] is NOTHING)
+    )

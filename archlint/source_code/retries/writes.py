@@ -9,7 +9,7 @@ from archlint.knowledge.retries import PaymentMethod, PaymentProvider
 from archlint.records import dataclass
 from archlint.source_code.readers.arguments import PassedValue, chain_end, values_reaching
 from archlint.source_code.readers.sent_key import SentKey, is_empty, is_free_data, main_key
-from archlint.source_code.readers.stability import changing_terms, is_stored
+from archlint.source_code.readers.stability import changing_terms, is_id_of_new_row, is_stored
 from archlint.source_code.retries.attempts import AttemptTracer
 from archlint.source_code.retries.payments import (
     is_one_of,
@@ -18,22 +18,27 @@ from archlint.source_code.retries.payments import (
     payment_at,
     payment_method,
     provider_of,
+    refunds_everything,
 )
 from archlint.source_code.retries.signs import has_sign
 from archlint.source_code.tracing.calls import is_building, is_computing, is_sending
-from archlint.source_code.tracing.terms import LITERALS, NOTHING, SELF, Term
+from archlint.source_code.tracing.terms import CALLS, LITERALS, NOTHING, SELF, Term
 from archlint.source_code.tracing.trace import CodeTrace, Step
 from archlint.source_code.vocabulary import has_part, has_verb, has_word, is_named, plain
 
 
 @dataclass(frozen=True, slots=True)
 class TracedWrite:
-    """A write, with the `key` that it sends. Without one, it is a `payment` that certainly has none."""
+    """A write, with the `key` that it sends. Without one, it is a `payment` that certainly has none.
+
+    It `is_doubtful` if a second one may change nothing.
+    """
 
     step: Step
     key: SentKey | None
     provider: PaymentProvider | None = None
     payment: PaymentMethod | None = None
+    is_doubtful: bool = False
 
 
 @lru_cache(maxsize=1)
@@ -86,7 +91,10 @@ def _may_be_renewed(key: Term, trace: CodeTrace) -> bool:
         is_field = term.kind == "member" and not has_part("key", term.name) and not is_computing(term)
         return () if is_field or is_stored(term) else term.parts
 
-    return any(changing_terms(key, trace)) or any(term.kind == "input" for term in key.walk(parts_of))
+    parts = key.walk(parts_of)
+    return any(changing_terms(key, trace)) or any(
+        term.kind == "input" or is_id_of_new_row(term, None, trace) for term in parts
+    )
 
 
 def _may_write(call: Term) -> bool:
@@ -117,17 +125,37 @@ def _write_at(step: Step, tracer: AttemptTracer) -> TracedWrite | None:
     keys = keys_reaching(sending, trace)
     if not keys or _only_reads(sending, trace) or not (provider or _leaves_application(step, sending, keys, tracer)):
         return None
-    return TracedWrite(step, SentKey(trace, sending, main_key(keys)), provider)
+    methods = _method_names(step, sending, trace)
+    if has_verb("updates", call.name) or any(is_named("repeatable method", name) for name in methods):
+        return None
+    is_patch = any(is_named("partial update", name) for name in methods)
+    return TracedWrite(step, SentKey(trace, sending, main_key(keys)), provider, is_doubtful=is_patch)
+
+
+def _method_names(step: Step, sending: Step, trace: CodeTrace) -> list[str]:
+    """Return the names that may give a request's HTTP method: its calls, their first arguments, and `method`."""
+    names = [term.name for term in sending.term.chain() if not term.arguments[1:] or term is step.term]
+    for passed in values_reaching(sending, trace):
+        if passed.name in ("method", "curloptcustomrequest") or has_word("request", passed.name):
+            names.append(passed.value.name)
+        if passed.holder.kind == "call" and is_building(passed.holder) or passed.holder.name.isupper():
+            names.append(passed.holder.name)  # `builder.PUT(body)`
+        if passed.holder.kind in CALLS and has_word("request", passed.holder.name):
+            names.append(passed.labels[-1])
+    return names + [argument.name for argument in step.term.arguments[:2]]
 
 
 def _payment_at(step: Step, provider: PaymentProvider, payment: PaymentMethod, trace: CodeTrace) -> TracedWrite | None:
-    if not moves_money(step, payment, trace):
+    is_full_refund = refunds_everything(step, provider, payment, trace)
+    if is_full_refund or not moves_money(step, payment, trace):
         return None
     keys = [passed for passed in keys_reaching(step, trace) if passed.name == plain(provider.key)]
     key = SentKey(trace, step, main_key(keys)) if keys else None
     if key and key.keys:
-        return TracedWrite(step, key, provider, payment)
-    return None if _may_hide_key(step, provider, trace) else TracedWrite(step, None, provider, payment)
+        return TracedWrite(step, key, provider, payment, is_full_refund is None)
+    if _may_hide_key(step, provider, trace):
+        return None
+    return TracedWrite(step, None, provider, payment, is_full_refund is None)
 
 
 def keys_reaching(step: Step, trace: CodeTrace) -> list[PassedValue]:

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.citations.citing import path_from_manifest
+from archlint.engine.findings.code_notes import CodeNote
 from archlint.engine.gate.change_checks.runs import ChangeCheckRun, run_change_checks
 from archlint.plugin import WARNING
 from archlint.production.cited_code import UncitedPayment
@@ -22,8 +23,11 @@ _SAFEGUARDS = frozenset({"idempotency", "dedupe", "guard"})
 
 def report_retried_writes(
     head: CitingManifest, manifests: CitingManifests, settled: Sequence[EditedCitedValue]
-) -> Iterator[ChangeCheckRun]:
-    """Yield a run for each new retried write. `settled` edits of cited code are blocked, confirmed or declared."""
+) -> Iterator[ChangeCheckRun | CodeNote]:
+    """Yield a run for each new retried write, or a note if it is doubtful.
+
+    `settled` edits of cited code are blocked, confirmed or declared.
+    """
     exclude = manifests.change.context.request.exclude
     reported: set[tuple[str, int]] = set()
     keys: list[str] = []
@@ -33,8 +37,11 @@ def report_retried_writes(
         if write.place in reported or is_settled or _is_declared(located, manifests) or _is_drafted(located, manifests):
             continue
         reported.add(write.place)
-        # An ignore comment names this key and shifts the lines, so it has none.
         path, line = write.place
+        if write.doubt:
+            yield CodeNote("new-work", manifests.shown(path), line + 1, detail=write.doubt)
+            continue
+        # An ignore comment names this key and shifts the lines, so it has none.
         cited_path = path_from_manifest(path, head.locator)
         name = "/".join(filter(None, (cited_path, write.function)))
         keys.append(name)
@@ -57,6 +64,10 @@ def _subject(located: LocatedWrite, citation: str, manifests: CitingManifests) -
         reason=write.reason,
         retried_at=origin_of(write.retried_at),
         renewed_at=origin_of(write.renewed_at) if write.renewed_at else None,
+        provider=write.provider.id if write.provider else "",
+        retries=write.retries,
+        delay=write.delay,
+        backoff_of=write.backoff_of,
     )
 
 
@@ -76,7 +87,7 @@ def _is_about(value: EditedCitedValue, located: LocatedWrite) -> bool:
 
 def _is_declared(located: LocatedWrite, manifests: CitingManifests) -> bool:
     """Return whether the change declares how the write is protected, so that the other checks decide."""
-    if located.write.renewed_at:
+    if located.write.renewed_at and not located.write.doubt:
         return False  # whoever declares that key hasn't noticed that it changes
     for span, fields in manifests.new_citations():
         if span.overlaps(located.statement) and any(map(_is_safeguard, fields)):

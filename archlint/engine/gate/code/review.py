@@ -86,9 +86,9 @@ def _results(manifests: CitingManifests) -> Iterator[_Result]:
         if manifests.is_checked(UncitedPayment, head.snapshot):
             retried = list(report_retried_writes(head, manifests, settled))
             yield from retried
-            yield from report_new_work(
-                head, manifests, [item for items in affected.values() for item in items], _findings_in(retried)
-            )
+            named = {(finding.file, finding.place.line) for finding in _findings_in(retried)}
+            named.update((note.file, note.line) for note in retried if isinstance(note, CodeNote))
+            yield from report_new_work(head, manifests, [item for items in affected.values() for item in items], named)
     # 4. Name the citations that protect nothing, unless a step above has dealt with them.
     yield from missing_code(manifests, {item.value.citation.place for items in affected.values() for item in items})
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.citations.new_work import WorkInCode, WorkKind
@@ -10,7 +10,6 @@ from archlint.citations.touched import EditedCitation, UnlocatedCitation
 from archlint.engine.findings.code_notes import CodeNote
 
 if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
     from archlint.engine.gate.code.manifests import CitingManifest, CitingManifests
 
 
@@ -18,14 +17,14 @@ def report_new_work(
     head: CitingManifest,
     manifests: CitingManifests,
     reported: Sequence[EditedCitation | UnlocatedCitation],
-    findings: Sequence[ReportedFinding],
+    lines: Iterable[tuple[str, int]],
 ) -> Iterator[CodeNote]:
-    """Yield a note for each line with new work, unless it has a finding. `reported` is the cited code that changes."""
+    """Yield a note for each line with new work, except these `lines`. `reported` is the cited code that changes."""
     works = manifests.code.new_work(head.locator, manifests.own_names, manifests.change.context.request.exclude)
     # An existing citation doesn't cover a new retry around its code.
     spans = [span for span, _ in manifests.new_citations()] if works else []
     # A payment is a write too, and each line is named once.
-    named = {(finding.file, finding.place.line) for finding in findings}
+    named = set(lines)
     for work in works:
         place = manifests.shown(work.file.path), work.line + 1
         is_known = any(map(work.is_cited_by, spans)) or any(_is_already_reported(work, item) for item in reported)

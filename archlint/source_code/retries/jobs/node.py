@@ -11,7 +11,7 @@ from archlint.source_code.retries.application import ApplicationCode
 from archlint.source_code.retries.attempts import AttemptTracer
 from archlint.source_code.retries.following import terms_of
 from archlint.source_code.retries.jobs.classes import job_class
-from archlint.source_code.retries.rules import ALL_ERRORS, RetryRule, count_of, values_of
+from archlint.source_code.retries.rules import ALL_ERRORS, RetryRule, limits_in, values_of
 from archlint.source_code.syntax.modules import CodeDefinition, ParsedModule
 from archlint.source_code.syntax.nodes import SyntaxNode
 from archlint.source_code.tracing.conditions import NEVER
@@ -34,9 +34,9 @@ def job_retries(write: Step, tracer: AttemptTracer) -> Iterator[RetryRule]:
     else:
         return
     for attempts in _attempts_of(queue, write, tracer) if queue else ():
-        if (count_of(attempts) or 0) > 1:
-            name = tracer.trace.entry.owner or queue
-            yield RetryRule(attempts.place, "retried by `attempts`", bullmq, worker, ALL_ERRORS, job=name)
+        name = tracer.trace.entry.owner or queue
+        rule = RetryRule(attempts.place, "retried by `attempts`", bullmq, worker, ALL_ERRORS, job=name)
+        yield from rule.limited_by([attempts], counts_first=True)
 
 
 def _attempts_of(queue: str, write: Step, tracer: AttemptTracer) -> list[Term]:
@@ -54,7 +54,7 @@ def _attempts_of(queue: str, write: Step, tracer: AttemptTracer) -> list[Term]:
         if call.name == "addBulk":
             attempts += values_of(options, values_of(["opts"], call.arguments)) or defaults
         elif call.arguments and _may_run(call.arguments[0], write, tracer.trace):
-            attempts += values_of(options, call.arguments[2:])[-1:] or defaults
+            attempts += limits_in(options, call.arguments[2:])[-1:] or defaults
     return attempts
 
 

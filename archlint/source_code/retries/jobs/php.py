@@ -25,30 +25,36 @@ def job_retries(_: Step, tracer: AttemptTracer) -> Iterator[RetryRule]:
     laravel = retry_facts().jobs["laravel"]
     code = tracer.code
     job = job_class(tracer, laravel)
-    setting = _setting_that_retries(job, code) if job else None
+    setting = _attempts_of(job, code) if job else None
     if job is None or setting is None:
         return  # with a single attempt, even a released job doesn't run again
-    place, name = setting
+    place, name, attempts = setting
+    has_veto = any(veto in job.module.text for veto in laravel.vetoes)
+    rules = [rule for rule, _ in requested_retries(tracer, laravel, job.name)]
     limit = inherited("maxExceptions", job, code)
     if limit is None or count_of(value_of(limit, code)) != 1:
-        yield RetryRule(place, f"retried by {name}", laravel, errors=ALL_ERRORS, job=job.name)
-    yield from requested_retries(tracer, laravel, job.name)
+        rule = RetryRule(place, f"retried by {name}", laravel, errors=ALL_ERRORS, job=job.name, is_doubtful=has_veto)
+        delays = filter(None, (inherited(name, job, code) for name in laravel.delays))
+        rules.insert(0, rule.delayed_by([value_of(delay, code) for delay in delays]))
+    # 0 means unlimited.
+    limits = [Term("text", "unlimited") if count_of(value) == 0 else value for value in attempts]
+    yield from (limited for rule in rules for limited in rule.limited_by(limits, counts_first=True))
 
 
-def _setting_that_retries(job: CodeClass, code: ApplicationCode) -> tuple[CodeLine, str] | None:
-    """Return the place and the name of what gives a job several attempts, or None. 0 means unlimited."""
+def _attempts_of(job: CodeClass, code: ApplicationCode) -> tuple[CodeLine, str, list[Term]] | None:
+    """Return the place and the name of what may give a job several attempts, and their limit if it has one."""
     if deadline := inherited("retryUntil", job, code):
-        return deadline.place, "`retryUntil`"
+        return deadline.place, "`retryUntil`", []
     for name in retry_facts().jobs["laravel"].attempts:
         if tries := inherited(name, job, code):
-            return None if count_of(value_of(tries, code)) in (1, None) else (tries.place, f"`{name}`")
+            return tries.place, f"`{name}`", [value_of(tries, code)]
     place = job.module.path, job.declared.line
-    if attribute := re.search(r"Tries\((\d+)\)", job.head):
-        return None if attribute[1] == "1" else (place, "`Tries`")
+    if attribute := re.search(r"Tries\(([^()]+)\)", job.head):
+        return place, "`Tries`", [Term("text", attribute[1])]
     queues = _queues_of(job, code)
     for served, count in (*_workers(code), *_horizon_workers(code)):
-        if count not in (1, None) and not queues.isdisjoint(served):
-            return place, "its worker's `tries`"
+        if count and count_of(count) != 1 and not queues.isdisjoint(served):
+            return place, "its worker's `tries`", [count]
     return None
 
 
@@ -59,16 +65,16 @@ def _queues_of(job: CodeClass, code: ApplicationCode) -> set[str]:
     return set(queues or [_DEFAULT_QUEUE])
 
 
-def _workers(code: ApplicationCode) -> Iterator[tuple[list[str], int | None]]:
+def _workers(code: ApplicationCode) -> Iterator[tuple[list[str], Term | None]]:
     """Yield the queues and the `tries` of each `queue:work` command."""
     for command in (command for text in code.settings.values() for command in _WORKER.findall(text)):
         tries = re.search(f"--tries{_FLAG_VALUE}", command)
         queues = re.search(f"--queue{_FLAG_VALUE}", command)
         if tries:
-            yield (queues[1] if queues else _DEFAULT_QUEUE).split(","), count_of(Term("text", tries[1].rstrip(",")))
+            yield (queues[1] if queues else _DEFAULT_QUEUE).split(","), Term("text", tries[1].rstrip(","))
 
 
-def _horizon_workers(code: ApplicationCode) -> Iterator[tuple[list[str], int | None]]:
+def _horizon_workers(code: ApplicationCode) -> Iterator[tuple[list[str], Term | None]]:
     """Yield the queues and the `tries` of each supervisor that Horizon runs in production."""
     modules = (code.module(path) for path in code.sources if path.endswith("config/horizon.php"))
     for statement in (found for module in modules if module for found in module.definitions):
@@ -81,4 +87,4 @@ def _horizon_workers(code: ApplicationCode) -> Iterator[tuple[list[str], int | N
         for name in dict.fromkeys(supervisor.label for supervisor in supervisors):
             options = [supervisor for supervisor in supervisors if supervisor.label == name]
             queues = [term.name for value in values_of(["queue"], options)[:1] for term in value.walk()]
-            yield queues or [_DEFAULT_QUEUE], next(map(count_of, values_of(["tries"], options)), None)
+            yield queues or [_DEFAULT_QUEUE], next(iter(values_of(["tries"], options)), None)

@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterator, Sequence
 
 from archlint.knowledge.retries import RetryLibrary, retry_facts
+from archlint.records import replace
 from archlint.source_code.retries.application import CodeClass, class_of
 from archlint.source_code.retries.attempts import AttemptTracer
 from archlint.source_code.retries.following import terms_of, value_of
@@ -14,7 +15,8 @@ from archlint.source_code.retries.rules import (
     ALL_ERRORS,
     RetryRule,
     class_filters,
-    count_of,
+    limits_at_enqueues,
+    limits_in,
     requested_retries,
     values_of,
 )
@@ -37,8 +39,8 @@ def job_retries(write: Step, tracer: AttemptTracer) -> Iterator[RetryRule]:
         marks = (scope for scope in decorators if scope.name in library.marks and scope.place[1] in entry.lines)
         task = _Task(tracer, library, next(marks, NOTHING))
         has_unknown_options = any(argument.kind == "spread" for argument in task.decorator.arguments)
-        if (task.decorator is not NOTHING or task.own_class) and not has_unknown_options:
-            yield from rules_of(task)
+        for rule in rules_of(task) if task.decorator is not NOTHING or task.own_class else ():
+            yield replace(rule, is_doubtful=True) if has_unknown_options else rule
 
 
 class _Task:
@@ -95,11 +97,18 @@ class _Task:
 
 def _celery_retries(task: _Task) -> Iterator[RetryRule]:
     celery = task.library
-    limits = values_of(celery.retries, task.option(["retry_kwargs"])) or task.option(celery.retries)
-    if 0 not in map(count_of, limits):
-        if errors := task.option(celery.errors):
-            yield task.rule(errors[0], "retried by `autoretry_for`", errors)
-        yield from requested_retries(task.tracer, celery, task.name)
+    options = task.option(["retry_kwargs"])
+    limits = task.option(celery.retries)
+    delays = task.option(celery.delays)
+    if errors := task.option(celery.errors):
+        rule = task.rule(errors[0], "retried by `autoretry_for`", errors)
+        rule = rule.delayed_by(values_of(celery.delays, options) or delays)
+        yield from rule.limited_by(limits_in(celery.retries, options) or limits)
+    for rule, call in requested_retries(task.tracer, celery, task.name):
+        # In this call, None means the task's own limit.
+        own_limits = [limit for limit in values_of(celery.retries, [call]) if limit.name != "null"]
+        delayed = replace(rule, again_raises=True).delayed_by(values_of(celery.delays, [call]) or delays)
+        yield from delayed.limited_by(own_limits or limits)
     if _enabled_by(task, "acks_late"):
         yield from _requeues(task)
 
@@ -110,8 +119,8 @@ def _requeues(task: _Task) -> Iterator[RetryRule]:
         error = throw.value
         flags = values_of(["requeue"], error.arguments) or error.arguments[1:]
         if error.name == "Reject" and any(flag.name == "true" for flag in flags):
-            reason = "requeued by `Reject`"
-            yield RetryRule(error.place, reason, task.library, again=throw.condition, order=throw.order, job=task.name)
+            rule = RetryRule(error.place, "requeued by `Reject`", task.library, job=task.name, again_raises=True)
+            yield replace(rule, again=throw.condition, order=throw.order)
     # Its process may die while it waits for the response.
     if flag := _enabled_by(task, "reject_on_worker_lost"):
         yield task.rule(flag, "requeued by `reject_on_worker_lost`")
@@ -126,12 +135,12 @@ def _enabled_by(task: _Task, name: str) -> Term | None:
 def _dramatiq_retries(task: _Task) -> Iterator[RetryRule]:
     dramatiq = task.library
     code = task.tracer.code
-    if task.option(dramatiq.vetoes):
+    is_off_by_default = any(_NO_RETRIES_OF_BROKER.search(code.read(path)) for path in code.having("Retries("))
+    if predicates := task.option(dramatiq.vetoes):
+        yield replace(task.rule(predicates[0], "retried by `retry_when`"), is_doubtful=True)
         return
-    if limits := task.option(dramatiq.retries):
-        if count_of(limits[0]) != 0:
-            yield task.rule(limits[0], "retried by `max_retries`")
-    elif dramatiq.by_default and not any(
-        _NO_RETRIES_OF_BROKER.search(code.read(path)) for path in code.having("Retries(")
-    ):
-        yield task.rule(task.decorator, "Dramatiq retries by default")
+    for enqueued in limits_at_enqueues(task.name, dramatiq, code):
+        if limits := enqueued or task.option(dramatiq.retries):
+            yield from task.rule(limits[0], "retried by `max_retries`").limited_by(limits)
+        elif dramatiq.by_default and not is_off_by_default:
+            yield task.rule(task.decorator, "Dramatiq retries by default")

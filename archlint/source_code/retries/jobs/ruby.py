@@ -17,6 +17,8 @@ from archlint.source_code.retries.rules import (
     RetryRule,
     class_filters,
     count_of,
+    limits_at_enqueues,
+    limits_in,
     requested_retries,
     values_of,
 )
@@ -26,15 +28,16 @@ from archlint.source_code.tracing.terms import Term
 from archlint.source_code.tracing.trace import Step
 
 _ADAPTER = re.compile(r"^[^#\n]*queue_adapter {0,40}=([^=\n].{0,200})", re.MULTILINE)
-_NO_RETRIES_IN_YAML = re.compile(r"max_retries: *(?![ 1-9]|<%.*[1-9])")
+_LIMIT_IN_YAML = re.compile(r"max_retries: *+(?:<%[^\d\n]*+(?=\d))?(\d++|\S++)")
 
 
 def job_retries(_: Step, tracer: AttemptTracer) -> Iterator[RetryRule]:
     jobs = retry_facts().jobs
     if job := job_class(tracer, jobs["sidekiq"]):
-        yield from _sidekiq_retries(job, tracer.code)
+        for limits in limits_at_enqueues(job.name, jobs["sidekiq"], tracer.code):
+            yield from _sidekiq_retries(job, tracer.code, limits)
     elif job := job_class(tracer, jobs["active-job"]):
-        yield from requested_retries(tracer, jobs["active-job"], _name_of(job))
+        yield from (rule for rule, _ in requested_retries(tracer, jobs["active-job"], _name_of(job)))
         yield from _active_job_retries(job, tracer.code)
 
 
@@ -55,18 +58,21 @@ def _active_job_retries(job: CodeClass, code: ApplicationCode) -> Iterator[Retry
     discarded: tuple[ErrorFilter, ...] = ()
     for handler, statement in _macros(job, code, *library.errors, *library.excluded):
         errors = class_filters(handler.arguments)
-        has_one_attempt = any(count_of(value) in (0, 1) for value in values_of(library.attempts, handler.arguments))
         is_retry = handler.name in library.errors
-        if (is_retry and not has_one_attempt) or any(map(statement.mentions, library.again)):
-            reason = f"retried by `{handler.name}`"
-            yield RetryRule(handler.place, reason, library, errors=errors, excluded=discarded, job=_name_of(job))
+        reason = f"retried by `{handler.name}`"
+        rule = RetryRule(handler.place, reason, library, errors=errors, excluded=discarded, job=_name_of(job))
+        if any(map(statement.mentions, library.again)):
+            yield rule
+        elif is_retry:
+            rule = rule.delayed_by(values_of(library.delays, handler.arguments))
+            yield from rule.limited_by(values_of(library.attempts, handler.arguments), counts_first=True)
         # Without a block, `retry_on` raises the error again after its last attempt.
         has_block = any(argument.kind == "callback" for argument in handler.arguments)
         if (has_block or not is_retry) and not statement.mentions("raise"):
             discarded += errors
     # An error that no handler takes goes to the adapter.
     if "sidekiq" in _adapter_of(job, code):
-        yield from (replace(rule, excluded=discarded, library=library) for rule in _sidekiq_retries(job, code))
+        yield from (replace(rule, excluded=discarded, library=library) for rule in _sidekiq_retries(job, code, []))
 
 
 def _adapter_of(job: CodeClass, code: ApplicationCode) -> str:
@@ -77,31 +83,34 @@ def _adapter_of(job: CodeClass, code: ApplicationCode) -> str:
     return next((adapter for text in texts for adapter in reversed(_ADAPTER.findall(text))), "")
 
 
-def _sidekiq_retries(job: CodeClass, code: ApplicationCode) -> Iterator[RetryRule]:
+def _sidekiq_retries(job: CodeClass, code: ApplicationCode, enqueued: list[Term]) -> Iterator[RetryRule]:
+    """Yield the rule for a job that is `enqueued` with this limit, or without one."""
     sidekiq = retry_facts().jobs["sidekiq"]
     place = job.module.path, job.declared.line
     delays = (statement for _, statement in _macros(job, code, "sidekiq_retry_in"))
-    if any(veto in statement.text for statement in delays for veto in sidekiq.vetoes):
-        return
-    rule = RetryRule(place, "Sidekiq retries by default", sidekiq, errors=ALL_ERRORS, job=_name_of(job))
-    for options, _ in _macros(job, code, "sidekiq_options"):
-        if values := values_of(sidekiq.retries, options.arguments):
-            if _enables_retries(values[0]):
-                yield replace(rule, place=options.place, reason="retried by `sidekiq_options`")
-            return
-    if sidekiq.by_default and not _disables_default(code):
-        yield rule
+    has_veto = any(veto in statement.text for statement in delays for veto in sidekiq.vetoes)
+    reason = "Sidekiq retries by default"
+    rule = RetryRule(place, reason, sidekiq, errors=ALL_ERRORS, job=_name_of(job), is_doubtful=has_veto)
+    macros = (options for options, _ in _macros(job, code, "sidekiq_options"))
+    options = next((options for options in macros if limits_in(sidekiq.retries, options.arguments)), None)
+    if enqueued:
+        limits = enqueued
+        rule = replace(rule, place=enqueued[0].place, reason="retried by `set`")
+    elif options:
+        limits = limits_in(sidekiq.retries, options.arguments)
+        rule = replace(rule, place=options.place, reason="retried by `sidekiq_options`")
+    else:
+        limits = _default_limits(code)
+    if not limits or limits[0].name != "null":
+        yield from replace(rule, backoff_of=sidekiq.id).limited_by(limits)
 
 
-def _disables_default(code: ApplicationCode) -> bool:
-    if any("sidekiq" in path and _NO_RETRIES_IN_YAML.search(text) for path, text in code.settings.items()):
-        return True
+def _default_limits(code: ApplicationCode) -> list[Term]:
+    """Return the retry limits in Sidekiq's configuration, first those that may disable retries."""
+    texts = (text for path, text in code.settings.items() if "sidekiq" in path)
+    limits = [Term("text", limit) for text in texts for limit in _LIMIT_IN_YAML.findall(text)]
     statements = code.definitions_with("default_job_options", "default_worker_options", "[:max_retries]")
     settings = (found for found in statements if found.mentions("Sidekiq") and is_for_production(found.module.path))
     terms = [term for setting in settings for term in terms_of(setting, code)]
-    return not all(map(_enables_retries, values_of(retry_facts().jobs["sidekiq"].retries, terms)))
-
-
-def _enables_retries(value: Term) -> bool:
-    """Return whether a value is true or a positive number. A computed value doesn't count."""
-    return value.name == "true" or bool(count_of(value))
+    limits += values_of(retry_facts().jobs["sidekiq"].retries, terms)
+    return sorted(limits, key=lambda limit: limit.name == "true" or bool(count_of(limit)))

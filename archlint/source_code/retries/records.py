@@ -1,0 +1,262 @@
+"""Reads what a step saves in a record, and which values a query selects, in the forms that ORMs and SQL have."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+
+from archlint.records import NamedTuple
+from archlint.source_code.readers.markers import is_claim, is_insert
+from archlint.source_code.tracing.terms import CALLS, LITERALS, NOTHING, NULL, SETUP, Term
+from archlint.source_code.tracing.trace import CodeTrace, Step
+from archlint.source_code.vocabulary import has_verb, has_word, is_named, plain, words_in
+
+EXISTS = "<exists>"
+"""The field that is true if there is such a row."""
+STATE = "<state>"
+"""The field behind `sending!` and `queued?`, whatever its name is."""
+ANY_STATE = "<any>"
+"""What a method such as `start!` may set."""
+TRUE = Term("constant", "true")
+UNKNOWN = Term("opaque")
+
+_MAX_SQL_LENGTH = 2000
+_SQL = re.compile(r"(?is)\s*+(select|update|insert|delete)\b.*?(?:\bfrom|\binto|(?<=update))\s++\W?(\w++)")
+_SQL_FIELD = re.compile(r"(?i)\b(\w++)\W?\s*+(=|!=|<>|(?:is not|is|not in|in)\b)\s*+(\([^()]*+\)|'[^']*+'|[^\s,]++)")
+_SQL_PARAMETER = re.compile(r"\?|%s|\$\d")
+
+
+class FieldValues(NamedTuple):
+    """Says that a field has one of these values or, if it `is_negated`, none of them."""
+
+    field: str
+    values: tuple[Term, ...]
+    is_negated: bool = False
+
+
+def field_name(name: str) -> str:
+    """Return the words of a field, so that `is_sent`, `sent?` and `getSent` are equal."""
+    return "_".join(word for word in words_in(name) if not is_named("accessor", word))
+
+
+def is_state_value(name: str) -> bool:
+    """Return whether a name reads like a value of an enum, such as `queued`, and not like a rule or an action."""
+    words = field_name(name).split("_")
+    is_participle = words[-1].endswith(("ed", "ing")) or is_named("state value", words[-1])
+    return is_participle and not has_verb("changes a state", name) and not has_word("rule", name)
+
+
+def constant_of(value: Term) -> Term | None:
+    """Return the literal or the member of an enum that a value is, or None."""
+    if value.kind == "member" and plain(value.name) in ("value", "name") and value.name[1:].islower():
+        return constant_of(value.receiver)
+    if value.kind == "collection" and value.parts and SETUP in value.scopes:  # Django's choices have a label too
+        return constant_of(value.parts[0])
+    if value.kind in LITERALS or plain(value.name) in ("auto", "iota"):
+        return value
+    *_, root = value, *value.chain()
+    is_symbol = all(term.kind in ("name", "member") for term in value.chain()) and value.name[:1].isupper()
+    return value if is_symbol and (root.name[:1].isupper() or value.receiver is root) else None
+
+
+def receivers_of(term: Term) -> Iterator[Term]:
+    """Yield a term and what it comes from: its receivers, and the collection that it is an item of."""
+    return term.walk(lambda inner: inner.parts[:2] if inner.kind in ("item", "choice") else [inner.receiver])
+
+
+def tables_of(record: Term, trace: CodeTrace) -> frozenset[str]:
+    """Return the names that a record's table may have, in the singular. They are empty if nothing shows it."""
+    names: list[str] = []
+    for term in receivers_of(record):
+        if statement := _statement_of(term):
+            names.append(statement[2])
+            break
+        if not has_verb("changes a state", term.name):  # its result is a count or an error
+            names += (name for name, _ in trace.variables.get(term, ()))
+        models = (argument for argument in term.arguments[:1] if argument.kind != "call")
+        names += (model.name for model in models if model.name[:1].isupper() or plain(term.name) == "table")
+        # In a handler, a variable that its `try` assigns is null.
+        if term.kind not in ("call", "constant") and not term.name.isdecimal() and _nouns(term.name):
+            names.append(term.name)
+            break
+    return frozenset(filter(None, map(_nouns, names)))
+
+
+def _nouns(name: str) -> str:
+    words = (word for word in words_in(name) if not is_named("no table", word) and not is_named("connection", word))
+    return "" if has_verb("reads", name) or has_verb("loads", name) else re.sub("(?:ies|y|s)$", "", "".join(words))
+
+
+# What is saved
+
+
+def saved_by(step: Step) -> Iterator[FieldValues]:
+    """Yield the values that a step gives a record or a key. Saving an assignment takes a later call."""
+    call = step.term
+    name = call.name
+    arguments = [argument for argument in call.arguments if not is_named("cancellation", argument.name)]
+    if call.kind == "pair":
+        key, value = call.parts
+        yield FieldValues(field_name(key.name) if key.kind == "text" else key_field(key), (value,))
+    elif statement := _statement_of(call):
+        yield from _saved_by_sql(call, statement[1].lower())
+    elif has_verb("unsets", name) or has_verb("deletes", name):
+        yield FieldValues(key_field(arguments[0]) if is_keyed(call) else EXISTS, (NULL,))
+    elif is_keyed(call) and not has_verb("reads", name):
+        yield FieldValues(key_field(arguments[0]), (arguments[1] if plain(name) == "set" and arguments[1:] else TRUE,))
+    elif is_insert(call):
+        yield FieldValues(EXISTS, (TRUE,))
+        yield from _entries(arguments, "saved values")
+    elif has_verb("changes a state", name) or has_verb("commits", name):
+        yield from _updates(call, arguments)
+    elif name.endswith("!") and not arguments and is_state_value(name):
+        yield FieldValues(STATE, (Term("text", name),))
+    elif step.is_statement and name.endswith("!") and not has_verb("reads", name) and not is_named("reloads", name):
+        yield FieldValues(ANY_STATE, (UNKNOWN,))
+
+
+def is_keyed(call: Term) -> bool:
+    """Return whether a call reads or writes a cache or a set, by its first argument."""
+    return bool(call.arguments) and any(has_word("key store", term.name) for term in call.receiver.chain())
+
+
+def key_field(key: Term) -> str:
+    return f"<{key.spelling}>"
+
+
+def _updates(call: Term, arguments: Sequence[Term]) -> Iterator[FieldValues]:
+    _, *nouns = (word for word in words_in(call.name) if not is_named("any field", word))
+    selection = _selection_of(call)
+    entries = list(_entries([argument for argument in arguments if argument is not selection], "saved values"))
+    if has_verb("commits", call.name) and not has_verb("changes a state", call.name):
+        return
+    if entries:
+        yield from entries
+    elif nouns and arguments and plain(call.name).startswith(("set", "update")):  # `setStatus(SENT)`
+        yield FieldValues("_".join(nouns), (arguments[-1],))
+    elif not nouns and arguments and arguments[0].kind == "text":  # `update_column(:status, :sent)`, `touch(:sent_at)`
+        yield FieldValues(field_name(arguments[0].name), (arguments[1] if arguments[1:] else TRUE,))
+    elif nouns or not has_verb("commits", call.name) or len(arguments) > 1:
+        yield FieldValues(ANY_STATE, (UNKNOWN,))
+
+
+def _entries(arguments: Sequence[Term], holders: str) -> Iterator[FieldValues]:
+    """Yield the named values in arguments, including those under a label in the list `holders`."""
+    for argument in arguments:
+        if argument.kind in ("collection", "new"):
+            yield from _entries(argument.parts, holders)
+        elif argument.kind == "pair" and is_named(holders, argument.label):
+            yield from _entries(argument.parts[1:], holders)
+        elif argument.kind == "pair" and not is_named("query option", argument.label):
+            field, _, operator = argument.label.partition("__")
+            yield _compared(field, operator, argument.parts[1])
+
+
+def _saved_by_sql(call: Term, verb: str) -> Iterator[FieldValues]:
+    if verb in ("insert", "delete"):
+        yield FieldValues(EXISTS, (TRUE if verb == "insert" else NULL,))
+    elif verb == "update":
+        yield from (found for found, is_filter in _sql_fields(call) if not is_filter)
+
+
+# What is selected
+
+
+def selected_by(query: Term) -> Iterator[FieldValues]:
+    """Yield what the rows of a query must have. A filter that isn't understood has the value UNKNOWN."""
+    for call in receivers_of(query):
+        is_negated = has_word("negation", call.name)
+        if call.kind == "member" and call is not query and is_state_value(call.name):  # `Payout.queued`
+            yield FieldValues(STATE, (Term("text", call.name),), is_negated)
+        elif call.kind == "call":
+            yield from (found._replace(is_negated=found.is_negated != is_negated) for found in _filters(call))
+
+
+def _filters(call: Term) -> Iterator[FieldValues]:
+    arguments = call.arguments
+    first = arguments[0] if arguments else NOTHING
+    if _statement_of(call) or (first.kind == "text" and " " in first.name):
+        yield from (found for found, is_filter in _sql_fields(call) if is_filter)
+    elif is_keyed(call):
+        yield FieldValues(key_field(first), (NULL,), is_negated=True)
+    elif has_verb("writes", call.name) or has_word("update", call.name) or is_claim(call):
+        yield from _entries([_selection_of(call)], "filters")
+    elif first.kind == "text" and has_word("where", call.name):
+        operator = arguments[1].name if len(arguments) == 3 else ""
+        yield _compared(first.name, operator, NULL if has_word("null", call.name) else arguments[-1])
+    else:
+        yield from _entries(arguments, "filters")
+        for term in (term for argument in arguments for term in argument.walk(_conditions_in)):
+            if term.kind == "operation" and term.parts[0].kind == "member":
+                yield _compared(term.parts[0].name, term.name, term.parts[-1])
+            elif term.kind in CALLS and term.arguments:  # `Order.status.in_(...)`, `Q(status=...)`
+                yield from (FieldValues(field_name(part.label), (UNKNOWN,)) for part in term.parts)
+        if "by" in words_in(call.name) and has_word("state", call.name):
+            yield FieldValues(STATE, (arguments[-1] if arguments else UNKNOWN,))
+
+
+def _conditions_in(term: Term) -> Sequence[Term]:
+    return term.parts if term.kind in ("callback", "choice") or term.name in ("&", "|") else ()
+
+
+def _selection_of(update: Term) -> Term:
+    """Return the argument that selects the rows of an update, or NOTHING."""
+    literals = [argument for argument in update.arguments if argument.kind == "collection"]
+    labelled = (entry for literal in literals for entry in literal.parts if is_named("filters", entry.label))
+    return next(labelled, literals[0] if len(literals) > 1 and update.arguments[0] is literals[0] else NOTHING)
+
+
+def _compared(field: str, operator: str, value: Term) -> FieldValues:
+    if value.kind == "collection" and [part.kind for part in value.parts] == ["pair"]:  # `{ not: "paid" }`
+        return _compared(field, value.parts[0].label, value.parts[0].parts[1])
+    if operator == "isnull":
+        return FieldValues(field_name(field), (NULL,), value.name != "true")
+    is_negated = operator in ("!=", "<>") or has_word("negation", operator)
+    if not is_negated and operator.strip("$=").lower() not in ("", "in", "is", "eq", "equals", "exact", "set"):
+        return FieldValues(field_name(field), (UNKNOWN,))
+    return FieldValues(field_name(field), value.parts if value.kind == "collection" else (value,), is_negated)
+
+
+# SQL
+
+
+def _sql_of(call: Term) -> Term:
+    """Return the first argument that is a text with several words, or NOTHING."""
+    heads = (argument.parts[0] if argument.kind == "template" else argument for argument in call.arguments[:2])
+    return next((head for head in heads if head.kind == "text" and " " in head.name), NOTHING)
+
+
+def _statement_of(call: Term) -> re.Match[str] | None:
+    """Return the verb and the table of a call's SQL statement, or None."""
+    return _SQL.match(_sql_of(call).name[:_MAX_SQL_LENGTH])
+
+
+def is_sql(call: Term) -> bool:
+    return _statement_of(call) is not None
+
+
+def _sql_fields(call: Term) -> Iterator[tuple[FieldValues, bool]]:
+    """Yield each assignment and comparison in a call's SQL, and whether it selects rows."""
+    text = _sql_of(call)
+    sql = text.name[:_MAX_SQL_LENGTH]
+    later = call.arguments[call.arguments.index(text) + 1 :] if text in call.arguments else ()
+    parameters = later[0].parts if later and later[0].kind == "collection" else later
+    for match in _SQL_FIELD.finditer(sql):
+        before = sql[: match.start()].lower()
+        position = len(_SQL_PARAMETER.findall(before))
+        words = match[3].strip("()").split(",") if match[3].startswith("(") else [match[3]]
+        values = [_sql_value(word.strip(), position + index, parameters) for index, word in enumerate(words)]
+        is_filter = "where" in before or not is_sql(call)
+        listed = UNKNOWN if is_filter and " or " in sql.lower() else Term("collection", parts=values)
+        yield _compared(match[1], match[2], listed), is_filter
+
+
+def _sql_value(word: str, position: int, parameters: Sequence[Term]) -> Term:
+    if _SQL_PARAMETER.fullmatch(word):
+        index = int(word[1]) - 1 if word.startswith("$") else position
+        return parameters[index] if 0 <= index < len(parameters) else UNKNOWN
+    if word.lower() in ("null", "true", "false"):
+        return Term("constant", word.lower())
+    if word.startswith("'") or word.isdecimal():
+        return Term("number" if word.isdecimal() else "text", word.strip("'"))
+    return Term("call", "now", [NOTHING]) if word.lower().startswith(("now", "current_")) else UNKNOWN

@@ -1,0 +1,123 @@
+"""Finds the values that a failed attempt leaves behind for the next one."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from archlint.records import NamedTuple
+from archlint.source_code.retries.attempts import AttemptTracer
+from archlint.source_code.retries.failures import AttemptFailure
+from archlint.source_code.retries.payments import provider_of
+from archlint.source_code.retries.records import UNKNOWN, field_name, is_keyed, saved_by
+from archlint.source_code.retries.rules import RetryRule
+from archlint.source_code.tracing.conditions import NEVER, Condition
+from archlint.source_code.tracing.terms import NOTHING, SETUP, Term
+from archlint.source_code.tracing.trace import Step
+from archlint.source_code.vocabulary import has_verb, has_word, is_named, words_in
+
+
+class SavedValue(NamedTuple):
+    """A `value` that `step` has left in a `field`, if `condition` was true."""
+
+    step: Step
+    field: str
+    value: Term
+    condition: Condition
+
+
+class FailedAttempt:
+    """An attempt that makes a `write`, has a `failure`, and is then repeated by the `rule`."""
+
+    def __init__(self, write: Step, failure: AttemptFailure, rule: RetryRule, tracer: AttemptTracer) -> None:
+        self._write = write
+        self._failure = failure
+        self._rule = rule
+        self._tracer = tracer
+        self._trace = tracer.trace
+        conditions = self._trace.conditions
+        earlier = (step for step in self._trace.steps[: failure.order] if step is not write)
+        possible = [step for step in earlier if conditions.both(step.condition, failure.condition) != NEVER]
+        self._steps = {step: conditions.given(step.condition, failure.condition) for step in possible}
+        self._steps.update(failure.handling)
+
+    def saved_values(self) -> Iterator[SavedValue]:
+        """Yield the values that outlast the attempt, in their order. One that may not is UNKNOWN."""
+        for step, condition in self._steps.items():
+            saved = list(saved_by(step)) if self._rule.covers(step.term.scopes) else []
+            if not saved or SETUP in step.term.scopes or provider_of(step.term, self._tracer.code):
+                continue
+            lasts = self._lasts(step)
+            for field, values, _ in saved if lasts is not False else ():
+                yield SavedValue(step, field, values[0] if lasts and len(values) == 1 else UNKNOWN, condition)
+
+    def is_in_memory(self, record: Term) -> bool:
+        """Return whether the next attempt has the same object. Each run of a job has new ones."""
+        loaded = next((term for term in record.chain() if term.kind in ("call", "item", "input")), record)
+        return not self._rule.job and (loaded.kind == "name" or not self._rule.covers(loaded.scopes))
+
+    def _lasts(self, change: Step) -> bool | None:
+        """Return whether the next attempt sees a change, or None if that isn't known."""
+        call = change.term
+        is_assignment = call.kind == "pair" or (is_named("assigns", words_in(call.name)[0]) and len(call.parts) == 2)
+        if is_keyed(call) or (call.kind == "pair" and call.parts[0].kind != "text"):
+            return True  # a cache takes no part in a transaction
+        if is_assignment and self.is_in_memory(change.owner):
+            return True
+        later = [step for step in self._steps if step.order > change.order]
+        transactions = [scope for scope in call.scopes if _is_transaction(scope) and self._is_repeated(scope)]
+        undone = [scope for scope in transactions if scope in self._failure.unwound]
+        is_separate = any(term.name == "REQUIRES_NEW" for scope in transactions[-1:] for term in scope.walk())
+        if undone and (transactions[-1] in undone or not is_separate):
+            return False if self._rolls_back(undone[0], change) else None
+        if self._awaits_commit(change, later):
+            return False
+        return not is_assignment or bool(transactions) or any(_saves(step.term, change) for step in later)
+
+    def _is_repeated(self, scope: Term) -> bool:
+        """Return whether each attempt enters a scope anew."""
+        scopes = self._write.term.scopes
+        if self._rule.scope not in scopes or scope not in scopes:
+            return True
+        # Spring retries around a transaction, whatever the order of the annotations.
+        is_annotation = scope.name == "Transactional" and scope.scopes == scopes[0].scopes
+        return is_annotation or scopes.index(scope) > scopes.index(self._rule.scope)
+
+    def _rolls_back(self, transaction: Term, change: Step) -> bool:
+        """Return whether a transaction that the error ends certainly takes a change with it."""
+        if transaction.name == "Transactional":  # by default, Spring commits after a checked exception
+            has_rule = any(has_word("rollback", argument.label) for argument in transaction.arguments)
+            return has_rule or not any(is_named("checked error", name) for name in self._failure.names)
+        # With `$transaction(async (tx) => ...)`, only what uses `tx` is a part of it.
+        handles = {term for term in self._trace.variables if term.kind == "item" and term.scopes[-1] is transaction}
+        needs_handle = bool(handles) and "class-files" not in self._trace.entry.module.grammar.traits
+        return not needs_handle or not handles.isdisjoint((*change.term.walk(), *change.owner.walk()))
+
+    def _awaits_commit(self, change: Step, later: Sequence[Step]) -> bool:
+        """Return whether a change belongs to a transaction whose `commit` the attempt doesn't reach."""
+        following = self._trace.steps[change.order + 1 :]
+        commit = next((step for step in following if has_verb("ends a transaction", step.term.name)), None)
+        if commit is None or any(has_verb("ends a transaction", step.term.name) for step in later):
+            return False
+        calls = (term for step in following[: commit.order - change.order] for term in step.term.chain())
+        return not any(has_verb("begins", call.name) and call.place > change.term.place for call in calls)
+
+
+def _is_transaction(scope: Term) -> bool:
+    if scope.kind == "loop" or any(has_word("key store", term.name) for term in scope.chain()):
+        return False
+    return is_named("transaction", scope.name) or any(
+        has_word("transaction", term.name) for term in (scope, scope.receiver)
+    )
+
+
+def _saves(call: Term, assignment: Step) -> bool:
+    """Return whether a call saves an assignment: it gets the record, or saves a whole session."""
+    if call.kind != "call" or not (has_verb("commits", call.name) or call.name.endswith("!")):
+        return False
+    lists = (argument.parts[1] for argument in call.arguments if argument.label == "update_fields")
+    fields = [field_name(name.name) for listed in lists for name in listed.parts]
+    if fields and field_name(assignment.term.label) not in fields:
+        return False
+    is_on_session = call.receiver is NOTHING or is_named("connection", call.receiver.name)
+    is_on_session = is_on_session or has_word("whole session", call.name)
+    return is_on_session or any(part.identity == assignment.owner.identity for part in call.walk())
