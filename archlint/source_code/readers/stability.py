@@ -5,12 +5,12 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-from archlint.source_code.readers.markers import is_claim, is_insert
+from archlint.source_code.readers.markers import is_insert
 from archlint.source_code.readers.outcomes import Happening
 from archlint.source_code.tracing.calls import is_call_named, is_computing, is_retry, is_sending
 from archlint.source_code.tracing.terms import CALLS, SETUP, Term, property_name
 from archlint.source_code.tracing.trace import CodeTrace
-from archlint.source_code.vocabulary import has_part, has_verb, is_named, plain
+from archlint.source_code.vocabulary import has_part, has_verb, has_word, is_named, plain
 
 
 def ingredients_of(value: Term, trace: CodeTrace) -> list[Term]:
@@ -81,7 +81,7 @@ def is_id_of_new_row(term: Term, retry: Term | None, trace: CodeTrace) -> bool:
         return False
     row = term.receiver.receiver if term.receiver.name == "0" else term.receiver
     calls = (step.term for step in trace.steps if step.term is row or (row.kind == "new" and row in step.term.parts))
-    insert = next((call for call in calls if is_insert(call) and not is_claim(call)), None)
+    insert = next((call for call in calls if is_insert(call) and not has_word("alternative", call.name)), None)
     if insert is None or not (retry is None or (retry in insert.scopes and retry in row.scopes)):
         return False
     # The code may choose the ID, or make the insert idempotent.

@@ -21,6 +21,7 @@ from archlint.source_code.retries.records import (
     is_keyed,
     is_sql,
     is_state_value,
+    is_update,
     key_field,
     receivers_of,
     selected_by,
@@ -32,7 +33,7 @@ from archlint.source_code.retries.writes import TracedWrite
 from archlint.source_code.tracing.conditions import ALWAYS, NEVER, Condition
 from archlint.source_code.tracing.terms import LITERALS, NOTHING, NULL, SELF, Term
 from archlint.source_code.tracing.trace import Step
-from archlint.source_code.vocabulary import has_verb, has_word, is_named, plain
+from archlint.source_code.vocabulary import has_part, has_verb, has_word, is_named, plain
 
 Bounds = tuple[Condition, Condition]
 """The conditions under which a test is certainly true in the next attempt, and under which it may be."""
@@ -116,10 +117,15 @@ class NextAttempt:
         for step in self._earlier:
             if step.is_statement and has_verb("asserts", step.term.name):
                 yield self._unless_changed(step.term, ALWAYS)
-        tested = {test.identity for test in self._trace.tests}
+        tested = {test for branch in self._trace.branches for test in self._trace.tests_in(branch.condition)}
         for comparison in self._trace.comparisons:  # as in Python's `assert`
-            is_unused = comparison.term.identity not in tested and comparison.term.name == "=="
-            if is_unused and comparison.order <= self._write.order and comparison.term.parts[0].kind == "member":
+            is_earlier = comparison.order <= self._write.order and self._rule.covers(comparison.term.scopes)
+            is_in_query = any(comparison.term in step.term.walk() for step in self._earlier)
+            if (
+                is_earlier
+                and not is_in_query
+                and tested.isdisjoint(self._trace.tests_in(self._trace.truth(comparison.term)))
+            ):
                 yield self._unless_changed(comparison.term, ALWAYS)
         for saved in self._saved:
             if saved.field == EXISTS and saved.step in self._earlier and self._may_be_unique(saved.step):
@@ -160,9 +166,14 @@ class NextAttempt:
         if has_verb("claims", query.name) and not is_state_value(query.name):
             return _EITHER
         is_query = any(has_verb(kind, query.name) for kind in ("looks up", "loads", "fetches", "writes"))
+        is_query = is_query or is_update(query)
         is_query = is_query and query.receiver not in (NOTHING, SELF) and not query.name.endswith("?")
         if is_sql(query) or is_keyed(query) or (query.kind == "call" and is_query) or is_named("result", query.name):
             return self._still_found(query, before)
+        if test.kind == "member" and any(
+            self._tables(saved.step.term) == self._tables(test) for saved in self._inserts()
+        ):
+            return self._still_found(test, before)  # an association, such as `order.payments`
         if test.kind in ("member", "name"):
             return self._after(test.receiver, FieldValues(field_name(test.name), (NULL,), True), before, test.name)
         return self._unless_changed(test, before)
@@ -174,6 +185,8 @@ class NextAttempt:
             if query.kind == "call" and query.arguments:
                 return query
             query = query.receiver
+        if has_verb("executes", query.name) and query.arguments and query.arguments[0].kind == "call":
+            return query.arguments[0]
         # A cursor has the result of its last statement.
         statements = (step.term for step in reversed(self._earlier) if step.term.place <= test.place)
         on_cursor = (call for call in statements if is_sql(call) and call.receiver.identity == query.identity)
@@ -199,6 +212,9 @@ class NextAttempt:
         is_for_duplicates = has_word("duplicate key", handler.name) or (not handler.name and self._handles_duplicates())
         return self._is_duplicate(tried, before) if is_for_duplicates else (before, before)
 
+    def _inserts(self) -> list[SavedValue]:
+        return [saved for saved in self._saved if saved.field == EXISTS and saved.value is not NULL]
+
     def _is_duplicate(self, steps: Sequence[Step], before: Condition) -> Bounds:
         """Return whether these steps fail next time, because one of them inserts a row that is still there."""
         inserts = (saved.step for saved in self._saved if saved.field == EXISTS and saved.step in steps)
@@ -212,7 +228,7 @@ class NextAttempt:
     def _may_be_unique(self, insert: Step) -> bool:
         """Return whether the application declares a unique constraint that an insert may break."""
         exists = FieldValues(EXISTS, (NULL,), is_negated=True)
-        if is_claim(insert.term) or self._after(insert.term, exists, NEVER) == (NEVER, NEVER):
+        if has_part("claim", insert.term.name) or self._after(insert.term, exists, NEVER) == (NEVER, NEVER):
             return False
         fields = [plain(saved.field) for saved in self._saved if saved.step is insert and saved.field != EXISTS]
         paths = {path for word in ("nique", "OneToOne") for path in self._code.having(word)}
@@ -250,7 +266,8 @@ class NextAttempt:
             is_state = saved.field.startswith("<") or _may_be_marker(saved.field) or constant_of(saved.value)
             if is_state and any(subject.identity in given for subject in subjects):
                 return self._chosen(saved.condition, _EITHER, (before, before))
-        return before, before
+        fields = (part for part in operands if part.kind == "member")
+        return _widest([self._compared(field, (UNKNOWN,), before) for field in fields], before)
 
     def _after(self, record: Term, asked: FieldValues, before: Condition, predicate: str = "") -> Bounds:
         """Return whether a record has the `asked` values after all saves. `predicate` is the name that asks."""
@@ -279,7 +296,7 @@ class NextAttempt:
             return _EITHER if is_rule or predicate.endswith("?") or _may_be_marker(asked.field) else None
         if has_word("state", saved.field) and is_state_value(predicate):
             return self._has_state(saved.value, predicate, before)
-        is_question = is_rule or (predicate.endswith("?") and not is_state_value(predicate))
+        is_question = is_rule or (predicate.endswith("?") and not _may_be_marker(asked.field))
         return _EITHER if is_question and _may_be_marker(saved.field) else None
 
     def _has_state(self, value: Term, predicate: str, before: Condition) -> Bounds:
@@ -342,9 +359,7 @@ def _widest(results: Sequence[Bounds], before: Condition) -> Bounds:
 
 def _operands(term: Term) -> Sequence[Term]:
     """Return what a test hands to unknown code. A field such as `order.total` doesn't hand over its record."""
-    if term.kind == "member":
-        return term.parts if _may_be_marker(field_name(term.name)) or has_word("rule", term.name) else ()
-    return term.parts
+    return () if term.kind == "member" and not has_word("rule", term.name) else term.parts
 
 
 def _may_be_marker(field: str) -> bool:

@@ -71,6 +71,8 @@ def tables_of(record: Term, trace: CodeTrace) -> frozenset[str]:
         if statement := _statement_of(term):
             names.append(statement[2])
             break
+        if is_insert(term) and not is_claim(term) and (noun := _nouns("_".join(words_in(term.name)[1:]))):
+            return frozenset([noun])  # `order.create_payment`
         if not has_verb("changes a state", term.name):  # its result is a count or an error
             names += (name for name, _ in trace.variables.get(term, ()))
         models = (argument for argument in term.arguments[:1] if argument.kind != "call")
@@ -107,12 +109,19 @@ def saved_by(step: Step) -> Iterator[FieldValues]:
     elif is_insert(call):
         yield FieldValues(EXISTS, (TRUE,))
         yield from _entries(arguments, "saved values")
-    elif has_verb("changes a state", name) or has_verb("commits", name):
+    elif has_verb("changes a state", name) or is_update(call):
         yield from _updates(call, arguments)
     elif name.endswith("!") and not arguments and is_state_value(name):
         yield FieldValues(STATE, (Term("text", name),))
     elif step.is_statement and name.endswith("!") and not has_verb("reads", name) and not is_named("reloads", name):
         yield FieldValues(ANY_STATE, (UNKNOWN,))
+
+
+def is_update(call: Term) -> bool:
+    """Return whether a call updates rows. In SQLAlchemy, a later call has the values."""
+    return call.kind == "call" and (
+        has_word("update", call.name) or (call.name == "values" and is_update(list(call.chain())[-1]))
+    )
 
 
 def is_keyed(call: Term) -> bool:
@@ -128,15 +137,13 @@ def _updates(call: Term, arguments: Sequence[Term]) -> Iterator[FieldValues]:
     _, *nouns = (word for word in words_in(call.name) if not is_named("any field", word))
     selection = _selection_of(call)
     entries = list(_entries([argument for argument in arguments if argument is not selection], "saved values"))
-    if has_verb("commits", call.name) and not has_verb("changes a state", call.name):
-        return
     if entries:
         yield from entries
     elif nouns and arguments and plain(call.name).startswith(("set", "update")):  # `setStatus(SENT)`
         yield FieldValues("_".join(nouns), (arguments[-1],))
     elif not nouns and arguments and arguments[0].kind == "text":  # `update_column(:status, :sent)`, `touch(:sent_at)`
         yield FieldValues(field_name(arguments[0].name), (arguments[1] if arguments[1:] else TRUE,))
-    elif nouns or not has_verb("commits", call.name) or len(arguments) > 1:
+    elif nouns or not is_update(call) or len(arguments) > 1:
         yield FieldValues(ANY_STATE, (UNKNOWN,))
 
 
@@ -179,7 +186,7 @@ def _filters(call: Term) -> Iterator[FieldValues]:
         yield from (found for found, is_filter in _sql_fields(call) if is_filter)
     elif is_keyed(call):
         yield FieldValues(key_field(first), (NULL,), is_negated=True)
-    elif has_verb("writes", call.name) or has_word("update", call.name) or is_claim(call):
+    elif has_verb("writes", call.name) or is_update(call) or is_claim(call):
         yield from _entries([_selection_of(call)], "filters")
     elif first.kind == "text" and has_word("where", call.name):
         operator = arguments[1].name if len(arguments) == 3 else ""

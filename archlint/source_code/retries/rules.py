@@ -112,10 +112,13 @@ def limits_in(options: Sequence[str], arguments: Sequence[Term]) -> list[Term]:
 
 def limits_at_enqueues(job: str, library: RetryLibrary, code: ApplicationCode) -> Iterator[list[Term]]:
     """Yield the retry limit of each place that enqueues a job. It is empty where the job's own applies."""
-    calls = [f"{job}.{method}" for method in library.enqueues_with]
-    terms = (term for found in code.definitions_with(*calls) for term in terms_of(found, code))
-    # Where the job is a known function, only the line has its name.
-    sites = [call for call in terms if call.name in library.enqueues_with and job in code.line_at(call.place)]
+    with_options = re.compile(rf"\b{re.escape(job)}\s*+\.(?:{'|'.join(library.enqueues_with)})\b")
+    paths = [path for path in code.having(job) if with_options.search(code.read(path))]
+    definitions = (found for module in filter(None, map(code.module, paths)) for found in module.definitions)
+    terms = (term for found in definitions if with_options.search(found.text) for term in terms_of(found, code))
+    calls = (call for call in terms if call.name in library.enqueues_with)
+    # A function of the same file has no name in the trace.
+    sites = [call for call in calls if call.receiver.name == job or call.receiver.kind == "function"]
     yield from (limits_in(library.retries, site.arguments) for site in sites)
     plain_call = re.compile(rf"(?m)^[^#\n]*?\b{re.escape(job)}\s*+\.(?:{'|'.join(library.enqueues)})\b")
     is_scheduled = any(job in text for text in code.settings.values())

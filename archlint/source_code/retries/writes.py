@@ -125,24 +125,22 @@ def _write_at(step: Step, tracer: AttemptTracer) -> TracedWrite | None:
     keys = keys_reaching(sending, trace)
     if not keys or _only_reads(sending, trace) or not (provider or _leaves_application(step, sending, keys, tracer)):
         return None
-    methods = _method_names(step, sending, trace)
+    methods = _method_names(sending, trace)
     if has_verb("updates", call.name) or any(is_named("repeatable method", name) for name in methods):
         return None
     is_patch = any(is_named("partial update", name) for name in methods)
     return TracedWrite(step, SentKey(trace, sending, main_key(keys)), provider, is_doubtful=is_patch)
 
 
-def _method_names(step: Step, sending: Step, trace: CodeTrace) -> list[str]:
+def _method_names(sending: Step, trace: CodeTrace) -> list[str]:
     """Return the names that may give a request's HTTP method: its calls, their first arguments, and `method`."""
-    names = [term.name for term in sending.term.chain() if not term.arguments[1:] or term is step.term]
-    for passed in values_reaching(sending, trace):
-        if passed.name in ("method", "curloptcustomrequest") or has_word("request", passed.name):
-            names.append(passed.value.name)
-        if passed.holder.kind == "call" and is_building(passed.holder) or passed.holder.name.isupper():
-            names.append(passed.holder.name)  # `builder.PUT(body)`
-        if passed.holder.kind in CALLS and has_word("request", passed.holder.name):
-            names.append(passed.labels[-1])
-    return names + [argument.name for argument in step.term.arguments[:2]]
+    parts = sending.term.walk(lambda term: [part for part in term.parts if part.kind in (*CALLS, "member")])
+    requests = [term for term in parts if any(has_word("request", link.name) for link in term.chain())]
+    calls = [*sending.term.chain(), *requests]
+    names = [term.name for term in (*calls, *(argument for call in calls for argument in call.arguments[:2]))]
+    return names + [
+        passed.value.name for passed in values_reaching(sending, trace) if is_named("method option", passed.name)
+    ]
 
 
 def _payment_at(step: Step, provider: PaymentProvider, payment: PaymentMethod, trace: CodeTrace) -> TracedWrite | None:
