@@ -150,7 +150,7 @@ jobs:
     retries: [retry, max_retries]
     vetoes: [":kill", ":discard"]  # results of `sidekiq_retry_in`
     enqueues: [perform_async, perform_in, perform_at, perform_bulk]
-    enqueues_with: [set]
+    enqueues_with: [set, push, push_bulk]
     source: sidekiq/sidekiq, lib/sidekiq/job_retry.rb, job_util.rb
   - id: active-job
     name: Active Job

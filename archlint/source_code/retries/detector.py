@@ -20,6 +20,7 @@ from archlint.source_code.retries.payments import provider_of
 from archlint.source_code.retries.precautions import NextAttempt, asks_provider
 from archlint.source_code.retries.propagation import Propagation, retries_after_success
 from archlint.source_code.retries.rules import RetryRule
+from archlint.source_code.retries.saves import failed_attempts
 from archlint.source_code.retries.wrappers import wrapping_retries
 from archlint.source_code.retries.writes import TracedWrite, is_exposed, is_open, writes_in
 from archlint.source_code.syntax.modules import CodeDefinition
@@ -217,11 +218,12 @@ def _is_repeated(write: TracedWrite, rule: RetryRule, tracer: AttemptTracer) -> 
         return False
     is_repeated: bool | None = False
     for failure in _retried_failures(write.step, rule, tracer):
-        repeats = NextAttempt(write.step, failure, rule, tracer).repeats_write()
-        if repeats:
-            return True
-        if repeats is None:
-            is_repeated = None
+        for attempt in failed_attempts(write.step, failure, rule, tracer):
+            reaches_write = NextAttempt(attempt).reaches_write()
+            if reaches_write:
+                return True
+            if reaches_write is None:
+                is_repeated = None
     return is_repeated
 
 

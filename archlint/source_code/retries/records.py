@@ -6,8 +6,9 @@ import re
 from collections.abc import Iterator, Sequence
 
 from archlint.records import NamedTuple
+from archlint.source_code.budget import trace_cache
 from archlint.source_code.readers.markers import is_claim, is_insert
-from archlint.source_code.tracing.terms import CALLS, LITERALS, NOTHING, NULL, SETUP, Term
+from archlint.source_code.tracing.terms import CALLS, LITERALS, NOTHING, NULL, SELF, SETUP, Term
 from archlint.source_code.tracing.trace import CodeTrace, Step
 from archlint.source_code.vocabulary import has_verb, has_word, is_named, plain, words_in
 
@@ -17,6 +18,7 @@ STATE = "<state>"
 """The field behind `sending!` and `queued?`, whatever its name is."""
 ANY_STATE = "<any>"
 """What a method such as `start!` may set."""
+_HELD = "held lock"
 TRUE = Term("constant", "true")
 UNKNOWN = Term("opaque")
 
@@ -32,6 +34,15 @@ class FieldValues(NamedTuple):
     field: str
     values: tuple[Term, ...]
     is_negated: bool = False
+
+
+def is_set(field: str) -> FieldValues:
+    return FieldValues(field, (NULL,), is_negated=True)
+
+
+def may_be_marker(field: str) -> bool:
+    """Return whether a field may say how far the work has come."""
+    return field.startswith("<") or has_word("state", field) or is_state_value(field.removesuffix("_at"))
 
 
 def field_name(name: str) -> str:
@@ -64,6 +75,7 @@ def receivers_of(term: Term) -> Iterator[Term]:
     return term.walk(lambda inner: inner.parts[:2] if inner.kind in ("item", "choice") else [inner.receiver])
 
 
+@trace_cache(8192)
 def tables_of(record: Term, trace: CodeTrace) -> frozenset[str]:
     """Return the names that a record's table may have, in the singular. They are empty if nothing shows it."""
     names: list[str] = []
@@ -92,8 +104,13 @@ def _nouns(name: str) -> str:
 # What is saved
 
 
-def saved_by(step: Step) -> Iterator[FieldValues]:
-    """Yield the values that a step gives a record or a key. Saving an assignment takes a later call."""
+@trace_cache(8192)
+def saved_by(step: Step) -> list[FieldValues]:
+    """Return the values that a step gives a record or a key. Saving an assignment takes a later call."""
+    return list(_changes_of(step))
+
+
+def _changes_of(step: Step) -> Iterator[FieldValues]:
     call = step.term
     name = call.name
     arguments = [argument for argument in call.arguments if not is_named("cancellation", argument.name)]
@@ -102,15 +119,20 @@ def saved_by(step: Step) -> Iterator[FieldValues]:
         yield FieldValues(field_name(key.name) if key.kind == "text" else key_field(key), (value,))
     elif statement := _statement_of(call):
         yield from _saved_by_sql(call, statement[1].lower())
-    elif has_verb("unsets", name) or has_verb("deletes", name):
-        yield FieldValues(key_field(arguments[0]) if is_keyed(call) else EXISTS, (NULL,))
+    elif has_verb("unsets", name) or has_verb("deletes", name) or plain(name) == "unlock":
+        field = EXISTS if has_verb("deletes", name) else _HELD
+        yield FieldValues(key_field(call.arguments[0]) if is_keyed(call) else field, (NULL,))
     elif is_keyed(call) and not has_verb("reads", name):
-        yield FieldValues(key_field(arguments[0]), (arguments[1] if plain(name) == "set" and arguments[1:] else TRUE,))
+        yield FieldValues(
+            key_field(call.arguments[0]), (arguments[1] if plain(name) == "set" and arguments[1:] else TRUE,)
+        )
     elif is_insert(call):
         yield FieldValues(EXISTS, (TRUE,))
         yield from _entries(arguments, "saved values")
     elif has_verb("changes a state", name) or is_update(call):
         yield from _updates(call, arguments)
+    elif has_verb("commits", name):
+        yield from _entries([argument for argument in arguments if argument.kind == "collection"], "saved values")
     elif name.endswith("!") and not arguments and is_state_value(name):
         yield FieldValues(STATE, (Term("text", name),))
     elif step.is_statement and name.endswith("!") and not has_verb("reads", name) and not is_named("reloads", name):
@@ -122,6 +144,14 @@ def is_update(call: Term) -> bool:
     return call.kind == "call" and (
         has_word("update", call.name) or (call.name == "values" and is_update(list(call.chain())[-1]))
     )
+
+
+def is_query(call: Term) -> bool:
+    """Return whether a call's result says if it has found or changed a row."""
+    has_query_verb = any(has_verb(kind, call.name) for kind in ("looks up", "loads", "fetches", "writes"))
+    is_on_store = call.kind == "call" and call.receiver not in (NOTHING, SELF) and not call.name.endswith("?")
+    is_named_so = is_named("result", call.name) or (is_on_store and (has_query_verb or is_update(call)))
+    return is_named_so or is_sql(call) or is_keyed(call)
 
 
 def is_keyed(call: Term) -> bool:
@@ -185,7 +215,7 @@ def _filters(call: Term) -> Iterator[FieldValues]:
     if _statement_of(call) or (first.kind == "text" and " " in first.name):
         yield from (found for found, is_filter in _sql_fields(call) if is_filter)
     elif is_keyed(call):
-        yield FieldValues(key_field(first), (NULL,), is_negated=True)
+        yield is_set(key_field(first))
     elif has_verb("writes", call.name) or is_update(call) or is_claim(call):
         yield from _entries([_selection_of(call)], "filters")
     elif first.kind == "text" and has_word("where", call.name):
@@ -203,7 +233,9 @@ def _filters(call: Term) -> Iterator[FieldValues]:
 
 
 def _conditions_in(term: Term) -> Sequence[Term]:
-    return term.parts if term.kind in ("callback", "choice") or term.name in ("&", "|") else ()
+    return (
+        term.parts if term.kind in ("callback", "choice") or term.name in ("&", "|", "and", "and_", "or", "or_") else ()
+    )
 
 
 def _selection_of(update: Term) -> Term:

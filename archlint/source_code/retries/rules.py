@@ -63,21 +63,31 @@ class RetryRule:
 
     def limited_by(self, limits: Sequence[Term], *, counts_first: bool = False) -> Iterator[RetryRule]:
         """Yield the rule with the first of these limits, if there is one, unless that leaves a single attempt."""
-        limit = limits[0] if limits else Term("constant", "true")
-        count = count_of(limit)
-        if is_named("no limit", limit.name):
-            yield replace(self, retries=math.inf)
-        elif count is None and limit.kind != "constant":
-            yield replace(self, is_doubtful=True)
-        elif limit.name == "true":
+        limit = limits[0] if limits else None
+        if limit is None or limit.name == "true":
             yield self
-        elif count is not None and count > counts_first:
-            yield replace(self, retries=count - counts_first)
+            return
+        # `setting or 3` has a default. In other choices, both values count.
+        is_choice = limit.kind == "choice" and all(part.kind in LITERALS for part in limit.parts)
+        counts = [_retries_of(value, counts_first) for value in (limit.parts if is_choice else [limit])]
+        if counts != [0] * len(counts):
+            yield replace(self, retries=counts[0], is_doubtful=self.is_doubtful or not all(counts))
 
     def delayed_by(self, delays: Sequence[Term]) -> RetryRule:
         """Return the rule with the first of these delays, if that is a known time."""
         quantity = quantity_of(delays[0]) if delays else None
         return replace(self, delay=quantity.value) if quantity else self
+
+
+def _retries_of(limit: Term, counts_first: bool) -> float | None:
+    """Return how many retries a limit allows, or None if that isn't known."""
+    if is_named("no limit", limit.name):
+        return math.inf
+    quantity = quantity_of(limit)
+    count = quantity.value if quantity else count_of(limit)
+    if count is None:
+        return 0 if limit.name == "false" else None
+    return max(count - counts_first, 0)
 
 
 def class_filters(values: Iterable[Term]) -> tuple[ErrorFilter, ...]:
@@ -112,13 +122,10 @@ def limits_in(options: Sequence[str], arguments: Sequence[Term]) -> list[Term]:
 
 def limits_at_enqueues(job: str, library: RetryLibrary, code: ApplicationCode) -> Iterator[list[Term]]:
     """Yield the retry limit of each place that enqueues a job. It is empty where the job's own applies."""
-    with_options = re.compile(rf"\b{re.escape(job)}\s*+\.(?:{'|'.join(library.enqueues_with)})\b")
-    paths = [path for path in code.having(job) if with_options.search(code.read(path))]
-    definitions = (found for module in filter(None, map(code.module, paths)) for found in module.definitions)
-    terms = (term for found in definitions if with_options.search(found.text) for term in terms_of(found, code))
-    calls = (call for call in terms if call.name in library.enqueues_with)
+    definitions = (found for found in code.definitions_with(job) if any(map(found.mentions, library.enqueues_with)))
+    calls = (term for found in definitions for term in terms_of(found, code) if term.name in library.enqueues_with)
     # A function of the same file has no name in the trace.
-    sites = [call for call in calls if call.receiver.name == job or call.receiver.kind == "function"]
+    sites = [call for call in calls if call.receiver.kind == "function" or job in (term.name for term in call.walk())]
     yield from (limits_in(library.retries, site.arguments) for site in sites)
     plain_call = re.compile(rf"(?m)^[^#\n]*?\b{re.escape(job)}\s*+\.(?:{'|'.join(library.enqueues)})\b")
     is_scheduled = any(job in text for text in code.settings.values())

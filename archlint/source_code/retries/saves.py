@@ -4,68 +4,86 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from archlint.records import NamedTuple
+from archlint.records import NamedTuple, dataclass
 from archlint.source_code.retries.attempts import AttemptTracer
 from archlint.source_code.retries.failures import AttemptFailure
 from archlint.source_code.retries.payments import provider_of
-from archlint.source_code.retries.records import UNKNOWN, field_name, is_keyed, saved_by
+from archlint.source_code.retries.records import UNKNOWN, field_name, is_keyed, is_update, saved_by
 from archlint.source_code.retries.rules import RetryRule
-from archlint.source_code.tracing.conditions import NEVER, Condition
+from archlint.source_code.tracing.conditions import ALWAYS, NEVER, Condition
 from archlint.source_code.tracing.terms import NOTHING, SETUP, Term
 from archlint.source_code.tracing.trace import Step
-from archlint.source_code.vocabulary import has_verb, has_word, is_named, words_in
+from archlint.source_code.vocabulary import has_verb, has_word, is_named
 
 
 class SavedValue(NamedTuple):
-    """A `value` that `step` has left in a `field`, if `condition` was true."""
+    """A `value` that `step` has left in a `field`."""
 
     step: Step
     field: str
     value: Term
-    condition: Condition
+
+    @property
+    def subject(self) -> Term:
+        """Return the call that saves it, or the object that it is assigned to."""
+        return self.step.term if self.step.term.kind == "call" else self.step.owner
 
 
+def failed_attempts(
+    write: Step, failure: AttemptFailure, rule: RetryRule, tracer: AttemptTracer
+) -> Iterator[FailedAttempt]:
+    """Yield the attempt on a path with as few changes as possible, and then on one for each conditional change."""
+    conditions = tracer.trace.conditions
+    earlier = (step for step in tracer.trace.steps[: failure.order] if step is not write)
+    steps = {step: step.condition for step in earlier} | dict(failure.handling)
+    changes = [condition for step, condition in steps.items() if saved_by(step) or has_verb("commits", step.term.name)]
+    for path in dict.fromkeys(conditions.both(failure.condition, taken) for taken in (ALWAYS, *changes)):
+        if path == NEVER:
+            continue
+        for change in changes:
+            path = path if conditions.implies(path, change) else conditions.both(path, -change)
+        ran = [step for step, condition in steps.items() if conditions.implies(path, condition)]
+        yield FailedAttempt(write, failure, rule, tracer, path, ran)
+
+
+@dataclass(frozen=True, slots=True)
 class FailedAttempt:
-    """An attempt that makes a `write`, has a `failure`, and is then repeated by the `rule`."""
+    """An attempt on one `path`, which runs the `steps`, makes a `write` and has a `failure`. The `rule` repeats it."""
 
-    def __init__(self, write: Step, failure: AttemptFailure, rule: RetryRule, tracer: AttemptTracer) -> None:
-        self._write = write
-        self._failure = failure
-        self._rule = rule
-        self._tracer = tracer
-        self._trace = tracer.trace
-        conditions = self._trace.conditions
-        earlier = (step for step in self._trace.steps[: failure.order] if step is not write)
-        possible = [step for step in earlier if conditions.both(step.condition, failure.condition) != NEVER]
-        self._steps = {step: conditions.given(step.condition, failure.condition) for step in possible}
-        self._steps.update(failure.handling)
+    write: Step
+    failure: AttemptFailure
+    rule: RetryRule
+    tracer: AttemptTracer
+    path: Condition
+    steps: Sequence[Step]
 
     def saved_values(self) -> Iterator[SavedValue]:
         """Yield the values that outlast the attempt, in their order. One that may not is UNKNOWN."""
-        for step, condition in self._steps.items():
-            saved = list(saved_by(step)) if self._rule.covers(step.term.scopes) else []
-            if not saved or SETUP in step.term.scopes or provider_of(step.term, self._tracer.code):
+        for step in self.steps:
+            is_in_attempt = self.rule.covers(step.term.scopes) and SETUP not in step.term.scopes
+            if not is_in_attempt or not saved_by(step) or provider_of(step.term, self.tracer.code):
                 continue
             lasts = self._lasts(step)
-            for field, values, _ in saved if lasts is not False else ():
-                yield SavedValue(step, field, values[0] if lasts and len(values) == 1 else UNKNOWN, condition)
+            for field, values, _ in saved_by(step) if lasts is not False else ():
+                yield SavedValue(step, field, values[0] if lasts and len(values) == 1 else UNKNOWN)
 
     def is_in_memory(self, record: Term) -> bool:
         """Return whether the next attempt has the same object. Each run of a job has new ones."""
         loaded = next((term for term in record.chain() if term.kind in ("call", "item", "input")), record)
-        return not self._rule.job and (loaded.kind == "name" or not self._rule.covers(loaded.scopes))
+        return not self.rule.job and (loaded.kind == "name" or not self.rule.covers(loaded.scopes))
 
     def _lasts(self, change: Step) -> bool | None:
         """Return whether the next attempt sees a change, or None if that isn't known."""
         call = change.term
-        is_assignment = call.kind == "pair" or (is_named("assigns", words_in(call.name)[0]) and len(call.parts) == 2)
+        is_setter = has_verb("assigns", call.name) and len(call.arguments) == 1 and not is_update(call.receiver)
+        is_assignment = call.kind == "pair" or is_setter
         if is_keyed(call) or (call.kind == "pair" and call.parts[0].kind != "text"):
             return True  # a cache takes no part in a transaction
         if is_assignment and self.is_in_memory(change.owner):
             return True
-        later = [step for step in self._steps if step.order > change.order]
+        later = [step for step in self.steps if step.order > change.order]
         transactions = [scope for scope in call.scopes if _is_transaction(scope) and self._is_repeated(scope)]
-        undone = [scope for scope in transactions if scope in self._failure.unwound]
+        undone = [scope for scope in transactions if scope in self.failure.unwound]
         is_separate = any(term.name == "REQUIRES_NEW" for scope in transactions[-1:] for term in scope.walk())
         if undone and (transactions[-1] in undone or not is_separate):
             return False if self._rolls_back(undone[0], change) else None
@@ -75,26 +93,28 @@ class FailedAttempt:
 
     def _is_repeated(self, scope: Term) -> bool:
         """Return whether each attempt enters a scope anew."""
-        scopes = self._write.term.scopes
-        if self._rule.scope not in scopes or scope not in scopes:
+        scopes = self.write.term.scopes
+        if self.rule.scope not in scopes or scope not in scopes:
             return True
         # Spring retries around a transaction, whatever the order of the annotations.
         is_annotation = scope.name == "Transactional" and scope.scopes == scopes[0].scopes
-        return is_annotation or scopes.index(scope) > scopes.index(self._rule.scope)
+        return is_annotation or scopes.index(scope) > scopes.index(self.rule.scope)
 
     def _rolls_back(self, transaction: Term, change: Step) -> bool:
         """Return whether a transaction that the error ends certainly takes a change with it."""
         if transaction.name == "Transactional":  # by default, Spring commits after a checked exception
             has_rule = any(has_word("rollback", argument.label) for argument in transaction.arguments)
-            return has_rule or not any(is_named("checked error", name) for name in self._failure.names)
+            return has_rule or not any(is_named("checked error", name) for name in self.failure.names)
         # With `$transaction(async (tx) => ...)`, only what uses `tx` is a part of it.
-        handles = {term for term in self._trace.variables if term.kind == "item" and term.scopes[-1] is transaction}
-        needs_handle = bool(handles) and "class-files" not in self._trace.entry.module.grammar.traits
+        handles = {
+            term for term in self.tracer.trace.variables if term.kind == "item" and term.scopes[-1] is transaction
+        }
+        needs_handle = bool(handles) and "class-files" not in self.tracer.trace.entry.module.grammar.traits
         return not needs_handle or not handles.isdisjoint((*change.term.walk(), *change.owner.walk()))
 
     def _awaits_commit(self, change: Step, later: Sequence[Step]) -> bool:
         """Return whether a change belongs to a transaction whose `commit` the attempt doesn't reach."""
-        following = self._trace.steps[change.order + 1 :]
+        following = self.tracer.trace.steps[change.order + 1 :]
         commit = next((step for step in following if has_verb("ends a transaction", step.term.name)), None)
         if commit is None or any(has_verb("ends a transaction", step.term.name) for step in later):
             return False

@@ -138,9 +138,8 @@ def _method_names(sending: Step, trace: CodeTrace) -> list[str]:
     requests = [term for term in parts if any(has_word("request", link.name) for link in term.chain())]
     calls = [*sending.term.chain(), *requests]
     names = [term.name for term in (*calls, *(argument for call in calls for argument in call.arguments[:2]))]
-    return names + [
-        passed.value.name for passed in values_reaching(sending, trace) if is_named("method option", passed.name)
-    ]
+    options = (passed for passed in values_reaching(sending, trace) if not is_named("payload", passed.labels[0]))
+    return names + [passed.value.name for passed in options if is_named("method option", passed.name)]
 
 
 def _payment_at(step: Step, provider: PaymentProvider, payment: PaymentMethod, trace: CodeTrace) -> TracedWrite | None:

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from archlint.knowledge.retries import RetryLibrary, retry_facts
 from archlint.records import replace
 from archlint.source_code.retries.application import CodeClass, class_of
-from archlint.source_code.retries.attempts import AttemptTracer
+from archlint.source_code.retries.attempts import AttemptTracer, class_names
 from archlint.source_code.retries.following import terms_of, value_of
 from archlint.source_code.retries.jobs.classes import inherited, job_class
 from archlint.source_code.retries.rules import (
@@ -38,9 +38,10 @@ def job_retries(write: Step, tracer: AttemptTracer) -> Iterator[RetryRule]:
         library = retry_facts().jobs[name]
         marks = (scope for scope in decorators if scope.name in library.marks and scope.place[1] in entry.lines)
         task = _Task(tracer, library, next(marks, NOTHING))
-        has_unknown_options = any(argument.kind == "spread" for argument in task.decorator.arguments)
-        for rule in rules_of(task) if task.decorator is not NOTHING or task.own_class else ():
-            yield replace(rule, is_doubtful=True) if has_unknown_options else rule
+        if any(argument.kind == "spread" for argument in task.decorator.arguments):
+            yield replace(task.rule(task.decorator, "retried by its options"), is_doubtful=True)
+        elif task.decorator is not NOTHING or task.own_class:
+            yield from rules_of(task)
 
 
 class _Task:
@@ -102,6 +103,8 @@ def _celery_retries(task: _Task) -> Iterator[RetryRule]:
     delays = task.option(celery.delays)
     if errors := task.option(celery.errors):
         rule = task.rule(errors[0], "retried by `autoretry_for`", errors)
+        if errors[0].kind != "collection" and all(map(str.isupper, class_names(errors[0]))):  # a setting lists them
+            rule = replace(rule, errors=ALL_ERRORS, is_doubtful=True)
         rule = rule.delayed_by(values_of(celery.delays, options) or delays)
         yield from rule.limited_by(limits_in(celery.retries, options) or limits)
     for rule, call in requested_retries(task.tracer, celery, task.name):

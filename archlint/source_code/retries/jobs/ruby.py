@@ -95,7 +95,7 @@ def _sidekiq_retries(job: CodeClass, code: ApplicationCode, enqueued: list[Term]
     options = next((options for options in macros if limits_in(sidekiq.retries, options.arguments)), None)
     if enqueued:
         limits = enqueued
-        rule = replace(rule, place=enqueued[0].place, reason="retried by `set`")
+        rule = replace(rule, place=enqueued[0].place, reason="retried by the `retry` that it is enqueued with")
     elif options:
         limits = limits_in(sidekiq.retries, options.arguments)
         rule = replace(rule, place=options.place, reason="retried by `sidekiq_options`")
