@@ -81,7 +81,7 @@ class RetryLibrary:
     used        texts, one of which is in a file that uses the wrapper
     marks       its decorators, functions or base classes
     methods     the methods that run a job class
-    by_default  whether a job is retried without any setting
+    by_default  whether a job is retried without any setting. `default_retries` is how often, unless the catalogue says
     errors      options that select the retried errors. `excluded` rule errors out, and `results` select responses
     attempts    options that count all attempts. `retries` count those after the first
     again       calls that run the job again
@@ -96,6 +96,7 @@ class RetryLibrary:
     id: str
     name: str
     by_default: bool
+    default_retries: float | None
     source: str
     used: tuple[str, ...]
     marks: tuple[str, ...]
@@ -184,6 +185,7 @@ def _build_library(record: Record) -> RetryLibrary:
         name=record.text("name"),
         application=record.optional_text("application"),
         by_default=record.flag("by_default"),
+        default_retries=record.optional_number("default_retries"),
         source=record.text("source"),
         **{name: record.texts(name) for name in _LIBRARY_LISTS},
     )

@@ -126,6 +126,7 @@ jobs:
     excluded: [dont_autoretry_for]
     retries: [max_retries]
     again: [retry]
+    default_retries: 3
     stops: [Ignore]
     delays: [countdown, default_retry_delay]
     counters: [request.retries]
@@ -138,6 +139,7 @@ jobs:
     excluded: [throws]
     retries: [max_retries]
     vetoes: [retry_when]
+    delays: [max_backoff]  # in milliseconds
     enqueues: [send, message]
     enqueues_with: [send_with_options, message_with_options]
     counters: [options.retries]
@@ -161,6 +163,7 @@ jobs:
     attempts: [attempts]
     again: [retry_job]
     delays: [wait]
+    default_retries: 4
     counters: [executions]
     source: rails/rails, activejob/lib/active_job/exceptions.rb
   # A stalled job also runs again, but that takes a lost worker.

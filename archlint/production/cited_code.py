@@ -50,8 +50,8 @@ class UncitedPayment:
     """A payment without an idempotency key, or any write whose key is `renewed_at` a line inside its retry.
 
     `citation` is its `FILE:LINE`. `does` describes a payment, and `key` is its provider's name for the key. Both are
-    empty for other writes. `reason` says why the code at `retried_at` runs it again. A job has up to `retries`,
-    each after `delay` seconds or as the technology `backoff_of` waits. None is its default, or unknown.
+    empty for other writes. `reason` says why the code at `retried_at` runs it again. If the retries outlast the
+    provider's keys, `outlasted_lifetime` is how many seconds it keeps them.
     """
 
     at: Origin
@@ -61,7 +61,4 @@ class UncitedPayment:
     reason: str
     retried_at: Origin
     renewed_at: Origin | None
-    provider: str = ""
-    retries: float | None = None
-    delay: float | None = None
-    backoff_of: str = ""
+    outlasted_lifetime: float | None = None

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Iterator
 
 from archlint.fix import Alternative, Fix
@@ -180,31 +179,15 @@ def uncited_code(write: UncitedPayment) -> Iterator[FileFinding]:
         # Each language spells the argument in its own way, so only an unusual name is given.
         name = "" if "idempotency" in write.key else f" (`{write.key}`)"
         fix = f"Derive an idempotency key{name} from the record's ID, and send it on every attempt."
+    if write.outlasted_lifetime:
+        lifetime = show(write.outlasted_lifetime, "s")
+        fix += f" Stop retrying within {lifetime}, because the provider may expire the key after that."
     harm = "pay twice" if write.does else "write twice"
     yield FileFinding(
         at=write.at,
         summary=summary,
         message=f"{call} {problem}, so it may {harm} after a lost response ({write.reason}, {write.retried_at})",
-        remedy=f"{fix}{_retry_limit(write)} Then add the call to the manifest, with `read {write.citation}` for its "
+        remedy=f"{fix} Then add the call to the manifest, with `read {write.citation}` for its "
         "`idempotency` under `origins`.",
         related=tuple(related),
     )
-
-
-def _retry_limit(write: UncitedPayment) -> str:
-    """Return the advice to end the retries before the provider expires the key, or "" unless they outlast it."""
-    from archlint.analysis.duplicates.key_windows import key_lifetime
-    from archlint.analysis.timing.backoff import retries_within
-    from archlint.knowledge.catalogue import catalogue_with
-
-    provider = catalogue_with().technology(write.provider)
-    library = catalogue_with().technology(write.backoff_of)
-    lifetime = key_lifetime([provider])
-    if provider is None or lifetime is None:
-        return ""
-    fitting, default = retries_within(lifetime.amount, library) if library and library.backoffs else (sys.maxsize, 0.0)
-    if write.delay:
-        fitting = int(lifetime.amount // write.delay)
-    if (write.retries or default) <= fitting:
-        return ""
-    return f" Stop retrying within {show(lifetime.amount, 's')}, because {provider.name} may expire the key after that."

@@ -6,7 +6,6 @@ import math
 from bisect import bisect_right
 from collections.abc import Iterator, Mapping
 from functools import partial
-from itertools import accumulate
 
 from archlint.analysis.settings.configuration import Setting, flag, time
 from archlint.analysis.settings.stated_settings import StatedSettings
@@ -64,12 +63,14 @@ class RetrySchedule(NamedTuple):
         return deliveries - _uncounted_attempts(self.backoff)
 
 
-def retries_within(seconds: float, technology: Technology) -> tuple[int, float]:
-    """Return how many retries end within the time with a technology's default backoff, and how many it makes."""
-    backoff = next(backoff for backoff in technology.backoffs if backoff.when is None)
-    elapsed = list(accumulate(_longest_delays(backoff, _GROWING_DELAYS)))
-    counts = (_as_count(default.value) for default in technology.defaults if default.field == "max_deliveries")
-    return bisect_right(elapsed, seconds), (next(counts, None) or 1) - 1
+def time_of_retries(library: Technology | None, retries: float | None, delay: float | None) -> float:
+    """Return the seconds that a job's retries may take, or 0 if that isn't known. None is the library's default."""
+    defaults = (default for default in (library.defaults if library else ()) if default.field == "max_deliveries")
+    count = retries or next(((_as_count(default.value) or 1) - 1 for default in defaults), 0)
+    if delay or math.isinf(count):
+        return count * (delay or 1)
+    backoffs = (backoff for backoff in (library.backoffs if library else ()) if backoff.when is None)
+    return next((sum(_longest_delays(backoff, int(min(count, _GROWING_DELAYS)))) for backoff in backoffs), 0)
 
 
 def _longest_delays(backoff: Backoff, retries: int) -> Iterator[float]:

@@ -1,7 +1,7 @@
 """Finds the writes that a retry can duplicate. The gate and the importer both call `detector.py`.
 
 It reports a payment without an idempotency key, and any write whose key is generated inside its retry. Both block a
-change, so whatever can't be followed gives no result.
+change, so a guard or a retry option that can't be evaluated makes the result doubtful, which only needs a review.
 
 1. `callers.py` searches the `application.py` from each possible write, up to the code that may retry it. `signs.py`
    and `neighbours.py` narrow that down from text alone, without a parser.
@@ -9,7 +9,8 @@ change, so whatever can't be followed gives no result.
 3. `payments.py` and `writes.py` find the writes in the trace, and read their keys.
 4. `loops.py`, `wrappers.py` and `jobs/` find the retries around a write, as the records of `rules.py`.
 5. `failures.py` lists what can fail once the write is applied, and `propagation.py` follows that to a retry.
-6. `precautions.py` drops the writes that a second attempt would skip.
+6. `saves.py` lists what the failed attempt leaves behind, as `records.py` reads it. `precautions.py` evaluates the
+   write's guards in the next attempt, and asks `saved_state.py` about each record and query.
 
 The facts about libraries are in `knowledge/retries.yaml`.
 """

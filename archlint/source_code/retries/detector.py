@@ -253,7 +253,7 @@ def _result(
         reason=rule.reason,
         queue=rule.library.id if rule.job and rule.library else "",
         files=frozenset(found.module.path for found in followed),
-        retries=rule.retries,
+        retries=rule.retries or (rule.library.default_retries if rule.library else None),
         delay=rule.delay,
         backoff_of=rule.backoff_of or (rule.library.id if rule.library else ""),
         doubt=doubt,

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-from archlint.source_code.readers.markers import is_claim
+from archlint.source_code.readers.markers import is_claim, is_insert
 from archlint.source_code.retries.attempts import AttemptTracer
 from archlint.source_code.retries.failures import is_error_of
 from archlint.source_code.retries.payments import is_one_of, provider_of
@@ -21,6 +21,7 @@ from archlint.source_code.retries.records import (
     is_sql,
     is_state_value,
     key_field,
+    record_of,
     selected_by,
     tables_of,
 )
@@ -89,7 +90,7 @@ class NextAttempt:
         owners = (term for saved in self._state.values for term in saved.step.owner.chain())
         for record in data.union(owners).intersection(self._trace.variables):
             # A lookup that finds nothing raises, or returns a null that does. A loop over it has no items.
-            if self._failed.is_in_memory(record) or is_named("filter", record.name):
+            if self._failed.is_in_memory(record) or is_named("filter", record.name) or is_insert(record):
                 continue
             is_in_batch = record.kind == "item" and record.parts[0] is not NOTHING and record in data
             yield (
@@ -130,7 +131,7 @@ class NextAttempt:
         if subject.kind == "member" and is_named("same enum", subject.name):
             subject = subject.receiver
         if subject.kind in ("member", "name"):
-            return self._state.has(subject.receiver, FieldValues(field_name(subject.name), values))
+            return self._state.has(record_of(subject, self._trace), FieldValues(field_name(subject.name), values))
         if is_keyed(subject):
             return self._state.has(subject, FieldValues(key_field(subject.arguments[0]), values))
         # A variable may be named after the column that it was read from.
@@ -149,7 +150,7 @@ class NextAttempt:
         is_association = test.kind == "member" and tables_of(test, self._trace) in tables  # `order.payments`
         if is_query(query) or is_association:
             return self._state.finds(query)
-        if test.kind in ("member", "name"):
+        if test.kind in ("member", "name") or (test.kind == "call" and not test.arguments):
             return self._state.is_true(test, was_false=was_false)
         return self._state.may_affect(test)
 

@@ -40,9 +40,13 @@ def is_set(field: str) -> FieldValues:
     return FieldValues(field, (NULL,), is_negated=True)
 
 
+def is_state_field(field: str) -> bool:
+    return has_word("state", field.rpartition("_")[2])
+
+
 def may_be_marker(field: str) -> bool:
     """Return whether a field may say how far the work has come."""
-    return field.startswith("<") or has_word("state", field) or is_state_value(field.removesuffix("_at"))
+    return field.startswith("<") or is_state_field(field) or is_state_value(field.removesuffix("_at"))
 
 
 def field_name(name: str) -> str:
@@ -75,6 +79,14 @@ def receivers_of(term: Term) -> Iterator[Term]:
     return term.walk(lambda inner: inner.parts[:2] if inner.kind in ("item", "choice") else [inner.receiver])
 
 
+def record_of(member: Term, trace: CodeTrace) -> Term:
+    """Return a member's receiver. In a Ruby class, a member without one stands for an instance of that class."""
+    use = trace.unresolved.get(member)
+    is_implicit = member.receiver is NOTHING and use is not None and "bare-calls" in trace.entry.module.grammar.traits
+    is_in_class = use is not None and any(f"class {use.owner} <" in found.module.text for found in trace.followed)
+    return Term("name", use.owner) if use and is_implicit and is_in_class else member.receiver
+
+
 @trace_cache(8192)
 def tables_of(record: Term, trace: CodeTrace) -> frozenset[str]:
     """Return the names that a record's table may have, in the singular. They are empty if nothing shows it."""
@@ -83,6 +95,8 @@ def tables_of(record: Term, trace: CodeTrace) -> frozenset[str]:
         if statement := _statement_of(term):
             names.append(statement[2])
             break
+        if term.kind == "call" and term.receiver is NOTHING and term.name.endswith("!"):
+            names.append(record_of(term, trace).name)
         if is_insert(term) and not is_claim(term) and (noun := _nouns("_".join(words_in(term.name)[1:]))):
             return frozenset([noun])  # `order.create_payment`
         if not has_verb("changes a state", term.name):  # its result is a count or an error
@@ -122,7 +136,7 @@ def _changes_of(step: Step) -> Iterator[FieldValues]:
     elif has_verb("unsets", name) or has_verb("deletes", name) or plain(name) == "unlock":
         field = EXISTS if has_verb("deletes", name) else _HELD
         yield FieldValues(key_field(call.arguments[0]) if is_keyed(call) else field, (NULL,))
-    elif is_keyed(call) and not has_verb("reads", name):
+    elif is_keyed(call) and (has_verb("stores", name) or is_claim(call)):
         yield FieldValues(
             key_field(call.arguments[0]), (arguments[1] if plain(name) == "set" and arguments[1:] else TRUE,)
         )
@@ -156,7 +170,11 @@ def is_query(call: Term) -> bool:
 
 def is_keyed(call: Term) -> bool:
     """Return whether a call reads or writes a cache or a set, by its first argument."""
-    return bool(call.arguments) and any(has_word("key store", term.name) for term in call.receiver.chain())
+    if not call.arguments or call.receiver is NOTHING:
+        return False
+    is_url = call.arguments[0].kind == "template" and "/" in call.arguments[0].parts[0].name
+    has_key = is_named("key command", call.name) and call.arguments[0].kind == "template" and not is_url
+    return has_key or any(has_word("key store", term.name) for term in call.receiver.chain())
 
 
 def key_field(key: Term) -> str:

@@ -73,10 +73,10 @@ class RetryRule:
         if counts != [0] * len(counts):
             yield replace(self, retries=counts[0], is_doubtful=self.is_doubtful or not all(counts))
 
-    def delayed_by(self, delays: Sequence[Term]) -> RetryRule:
+    def delayed_by(self, delays: Sequence[Term], unit: float = 1) -> RetryRule:
         """Return the rule with the first of these delays, if that is a known time."""
         quantity = quantity_of(delays[0]) if delays else None
-        return replace(self, delay=quantity.value) if quantity else self
+        return replace(self, delay=quantity.value * unit) if quantity else self
 
 
 def _retries_of(limit: Term, counts_first: bool) -> float | None:
@@ -122,15 +122,25 @@ def limits_in(options: Sequence[str], arguments: Sequence[Term]) -> list[Term]:
 
 def limits_at_enqueues(job: str, library: RetryLibrary, code: ApplicationCode) -> Iterator[list[Term]]:
     """Yield the retry limit of each place that enqueues a job. It is empty where the job's own applies."""
-    definitions = (found for found in code.definitions_with(job) if any(map(found.mentions, library.enqueues_with)))
-    calls = (term for found in definitions for term in terms_of(found, code) if term.name in library.enqueues_with)
-    # A function of the same file has no name in the trace.
-    sites = [call for call in calls if call.receiver.kind == "function" or job in (term.name for term in call.walk())]
+    sites = list(_calls_on(job, library.enqueues_with, code))
     yield from (limits_in(library.retries, site.arguments) for site in sites)
-    plain_call = re.compile(rf"(?m)^[^#\n]*?\b{re.escape(job)}\s*+\.(?:{'|'.join(library.enqueues)})\b")
+    receiver = rf"(?:[^#\n]*?\b{re.escape(job)}\s*+\.|[ \t]*+(?:self\.(?:class\.)?)?)"
+    plain_call = re.compile(rf"(?m)^{receiver}(?:{'|'.join(library.enqueues)})\b")
     is_scheduled = any(job in text for text in code.settings.values())
     if not sites or is_scheduled or any(plain_call.search(code.read(path)) for path in code.having(job)):
         yield []
+
+
+def _calls_on(job: str, methods: Sequence[str], code: ApplicationCode) -> Iterator[Term]:
+    """Yield the calls of these methods that name a job, or that its own class makes."""
+    for module in filter(None, map(code.module, code.having(job))):
+        users = (found for found in module.definitions if found.owner == job or found.mentions(job))
+        for user in (found for found in users if any(map(found.mentions, methods))):
+            for call in (term for term in terms_of(user, code) if term.name in methods):
+                # A function of the same file has no name in the trace.
+                is_own = call.receiver.kind == "function" or (user.owner == job and call.receiver in (NOTHING, SELF))
+                if is_own or job in (term.name for term in call.walk()):
+                    yield call
 
 
 def requested_retries(tracer: AttemptTracer, library: RetryLibrary, job: str) -> Iterator[tuple[RetryRule, Term]]:

@@ -16,8 +16,10 @@ from archlint.source_code.retries.records import (
     constant_of,
     field_name,
     is_set,
+    is_state_field,
     is_state_value,
     may_be_marker,
+    record_of,
     selected_by,
     tables_of,
 )
@@ -70,16 +72,15 @@ class SavedState:
         """Return the result of a record's field or method without arguments, such as `paid_at` or `queued?`."""
         name = predicate.name
         asked = is_set(field_name(name))
-        is_rule = has_word("rule", name) or plain(name).endswith(("able", "ible"))
-        is_rule = is_rule or (name.endswith("?") and not may_be_marker(asked.field))
-        for saved in self.saved_in(predicate.receiver):
-            if (answer := self._answer(saved, predicate.receiver, asked)) is not Answer.SAME:
+        record = record_of(predicate, self._trace)
+        for saved in self.saved_in(record):
+            if (answer := self._answer(saved, record, asked)) is not Answer.SAME:
                 return answer
-            if has_word("state", saved.field) and is_state_value(name):
+            if is_state_field(saved.field) and is_state_value(name):
                 return self._is_in_state(saved.value, name, was_false=was_false)
-            if is_rule and may_be_marker(saved.field):
+            if _is_rule(name) and may_be_marker(saved.field):
                 return Answer.UNKNOWN
-        return Answer.SAME
+        return self.may_affect(predicate) if _is_rule(name) and record.kind == "new" else Answer.SAME
 
     def finds(self, query: Term) -> Answer:
         """Return whether a query finds a row, or changes one."""
@@ -98,7 +99,7 @@ class SavedState:
 
         def parts_of(part: Term) -> Sequence[Term]:
             # `order.total` doesn't hand over the whole order.
-            return () if part.kind == "member" and not has_word("rule", part.name) else part.parts
+            return () if part.kind == "member" and not _is_rule(part.name) else part.parts
 
         operands = [part for part in term.walk(parts_of) if part.kind not in LITERALS]
         markers = (saved.step for saved in self.values if may_be_marker(saved.field) or constant_of(saved.value))
@@ -161,7 +162,13 @@ class SavedState:
         return True if is_made or constant_of(value) else None
 
 
+def _is_rule(name: str) -> bool:
+    """Return whether a member may be computed from other fields, as `can_charge` and `payable?` are."""
+    is_question = name.endswith("?") and not may_be_marker(field_name(name))
+    return is_question or has_word("rule", name) or plain(name).endswith(("able", "ible"))
+
+
 def _is_same_field(saved: str, asked: str) -> bool:
-    if has_word("state", saved) and has_word("state", asked):
+    if is_state_field(saved) and is_state_field(asked):
         return STATE in (saved, asked) or saved.endswith(asked)  # `updateOrderStatus` sets `status`
     return saved.removesuffix("_at") == asked.removesuffix("_at")

@@ -115,11 +115,17 @@ class FailedAttempt:
     def _awaits_commit(self, change: Step, later: Sequence[Step]) -> bool:
         """Return whether a change belongs to a transaction whose `commit` the attempt doesn't reach."""
         following = self.tracer.trace.steps[change.order + 1 :]
-        commit = next((step for step in following if has_verb("ends a transaction", step.term.name)), None)
-        if commit is None or any(has_verb("ends a transaction", step.term.name) for step in later):
+        commit = next((step for step in following if has_verb("ends a transaction", _command_of(step.term))), None)
+        if commit is None or any(has_verb("ends a transaction", _command_of(step.term)) for step in later):
             return False
         calls = (term for step in following[: commit.order - change.order] for term in step.term.chain())
-        return not any(has_verb("begins", call.name) and call.place > change.term.place for call in calls)
+        return not any(has_verb("begins", _command_of(call)) and call.place > change.term.place for call in calls)
+
+
+def _command_of(call: Term) -> str:
+    """Return a call's name, or its SQL if that is only a word such as `COMMIT`."""
+    texts = (argument.name for argument in call.arguments[:1] if argument.kind == "text")
+    return next((text for text in texts if text.isupper() and text.isalpha()), call.name)
 
 
 def _is_transaction(scope: Term) -> bool:

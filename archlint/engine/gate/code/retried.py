@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from archlint.engine.gate.code.manifests import CitingManifest, CitingManifests
     from archlint.engine.gate.snapshots.values import FieldValue
     from archlint.production.parts import Origin
+    from archlint.source_code.retries.detector import RetriedWrite
 
 _SAFEGUARDS = frozenset({"idempotency", "dedupe", "guard"})
 
@@ -64,11 +65,20 @@ def _subject(located: LocatedWrite, citation: str, manifests: CitingManifests) -
         reason=write.reason,
         retried_at=origin_of(write.retried_at),
         renewed_at=origin_of(write.renewed_at) if write.renewed_at else None,
-        provider=write.provider.id if write.provider else "",
-        retries=write.retries,
-        delay=write.delay,
-        backoff_of=write.backoff_of,
+        outlasted_lifetime=_outlasted_lifetime(write),
     )
+
+
+def _outlasted_lifetime(write: RetriedWrite) -> float | None:
+    """Return the seconds for which the provider keeps a key, if a job's retries take longer, and otherwise None."""
+    from archlint.analysis.duplicates.key_windows import key_lifetime
+    from archlint.analysis.timing.backoff import time_of_retries
+    from archlint.knowledge.catalogue import catalogue_with
+
+    lifetime = key_lifetime([catalogue_with().technology(write.provider.id)]) if write.provider else None
+    library = catalogue_with().technology(write.backoff_of)
+    seconds = time_of_retries(library, write.retries, write.delay)
+    return lifetime.amount if lifetime and seconds > lifetime.amount else None
 
 
 def _is_safeguard(field: FieldValue) -> bool:

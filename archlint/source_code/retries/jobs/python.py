@@ -106,14 +106,17 @@ def _celery_retries(task: _Task) -> Iterator[RetryRule]:
         if errors[0].kind != "collection" and all(map(str.isupper, class_names(errors[0]))):  # a setting lists them
             rule = replace(rule, errors=ALL_ERRORS, is_doubtful=True)
         rule = rule.delayed_by(values_of(celery.delays, options) or delays)
-        yield from rule.limited_by(limits_in(celery.retries, options) or limits)
+        yield from rule.limited_by(_without_null(limits_in(celery.retries, options)) or limits)
     for rule, call in requested_retries(task.tracer, celery, task.name):
-        # In this call, None means the task's own limit.
-        own_limits = [limit for limit in values_of(celery.retries, [call]) if limit.name != "null"]
         delayed = replace(rule, again_raises=True).delayed_by(values_of(celery.delays, [call]) or delays)
-        yield from delayed.limited_by(own_limits or limits)
+        yield from delayed.limited_by(_without_null(values_of(celery.retries, [call])) or limits)
     if _enabled_by(task, "acks_late"):
         yield from _requeues(task)
+
+
+def _without_null(limits: Sequence[Term]) -> list[Term]:
+    """Return the limits that are passed to `retry()`, where None means the task's own limit."""
+    return [limit for limit in limits if limit.name != "null"]
 
 
 def _requeues(task: _Task) -> Iterator[RetryRule]:
@@ -142,8 +145,10 @@ def _dramatiq_retries(task: _Task) -> Iterator[RetryRule]:
     if predicates := task.option(dramatiq.vetoes):
         yield replace(task.rule(predicates[0], "retried by `retry_when`"), is_doubtful=True)
         return
+    rule = task.rule(task.decorator, "Dramatiq retries by default").delayed_by(task.option(dramatiq.delays), 0.001)
     for enqueued in limits_at_enqueues(task.name, dramatiq, code):
         if limits := enqueued or task.option(dramatiq.retries):
-            yield from task.rule(limits[0], "retried by `max_retries`").limited_by(limits)
+            limited = replace(task.rule(limits[0], "retried by `max_retries`"), delay=rule.delay)
+            yield from limited.limited_by(limits)
         elif dramatiq.by_default and not is_off_by_default:
-            yield task.rule(task.decorator, "Dramatiq retries by default")
+            yield rule

@@ -65,7 +65,8 @@ def _active_job_retries(job: CodeClass, code: ApplicationCode) -> Iterator[Retry
             yield rule
         elif is_retry:
             rule = rule.delayed_by(values_of(library.delays, handler.arguments))
-            yield from rule.limited_by(values_of(library.attempts, handler.arguments), counts_first=True)
+            options = [argument for argument in handler.arguments if argument.kind in ("pair", "spread")]
+            yield from rule.limited_by(limits_in(library.attempts, options), counts_first=True)
         # Without a block, `retry_on` raises the error again after its last attempt.
         has_block = any(argument.kind == "callback" for argument in handler.arguments)
         if (has_block or not is_retry) and not statement.mentions("raise"):

@@ -190,3 +190,71 @@ def test_the_shortcuts_miss_no_file_that_completes_a_risk(archlint, program):
         write({last: files[last]})
         was_risky = bool(detect(files | {last: ""}).writes)
         assert bool(blocks(archlint)) != was_risky, last
+
+
+SIDEKIQ = "class PayJob\n  include Sidekiq::Job\n  {}\n  def perform(cents)\n    Stripe::Transfer.create(amount: cents)\n  end\nend\n"
+ENQUEUE = "class {}\n  def pay\n    PayJob{}.perform_async(cents)\n  end\nend\n"
+GUARDED = FEES.replace(CHARGE, f"if {{}}:\n        return\n    fee.status = 'busy'\n    fee.save()\n    {CHARGE}")
+SKIPS = GUARDED.format("fee.status != 'new'")
+UNKNOWN = GUARDED.format("not fee.can_charge()")
+
+
+def doubts(archlint) -> list[str]:
+    return [note["detail"] for note in report_of(archlint)["since"]["code"]]
+
+
+@pytest.mark.parametrize(
+    ("base", "head", "blocked", "notes"),
+    [
+        pytest.param(SKIPS, GUARDED.format("fee.status == 'paid'"), 1, [], id="guard lets it through"),
+        pytest.param(SKIPS, UNKNOWN, 0, ["guard"], id="guard becomes unknown"),
+        pytest.param(UNKNOWN, f"import os\n{UNKNOWN}", 0, [], id="existing doubt"),
+        pytest.param(UNKNOWN, FEES, 1, [], id="doubt becomes certain"),
+        pytest.param(FEES, UNKNOWN, 0, [], id="possible repair"),
+        pytest.param(
+            FEES.replace(",))", ",), max_retries=0)"),
+            FEES.replace(",))", ",), max_retries=settings.RETRIES)"),
+            0,
+            ["retry-option"],
+            id="limit becomes unknown",
+        ),
+    ],
+)
+def test_a_new_doubt_needs_a_review_and_never_blocks(archlint, base, head, blocked, notes):
+    start()
+    commit({"fees.py": base})
+    write({"fees.py": head})
+    assert len(blocks(archlint)) == blocked
+    assert [detail for detail in doubts(archlint) if detail != "retry"] == notes
+
+
+def test_a_new_place_that_enqueues_a_job_with_retries_blocks(archlint):
+    files = {"app/jobs/pay_job.rb": SIDEKIQ.format(""), "app/sale.rb": ENQUEUE.format("Sale", ".set(retry: false)")}
+    cite_language_of(files)
+    write(files)
+    assert blocks(archlint) == []
+    commit({})
+    write({"app/tip.rb": ENQUEUE.format("Tip", "")})
+    assert len(blocks(archlint)) == 1
+
+
+@pytest.mark.parametrize(
+    ("path", "code", "outlasts"),
+    [
+        ("pay_job.rb", SIDEKIQ.format(""), True),
+        ("pay_job.rb", SIDEKIQ.format("sidekiq_options retry: 14"), True),
+        ("pay_job.rb", SIDEKIQ.format("sidekiq_options retry: 13"), False),
+        ("fees.py", FEES, False),
+        ("fees.py", FEES.replace(",))", ",), max_retries=None)"), True),
+        ("fees.py", FEES.replace(",))", ",), max_retries=5, default_retry_delay=6 * 3600)"), True),
+        ("fees.py", FEES.replace(",))", ",), default_retry_delay=12 * 3600)"), True),
+        ("fees.py", FEES.replace(RETRIED, "@dramatiq.actor"), True),
+        ("fees.py", FEES.replace(RETRIED, "@dramatiq.actor(max_backoff=60_000)"), False),
+        ("fees.py", FEES.replace(RETRIED, "@dramatiq.actor(max_retries=3)"), False),
+    ],
+)
+def test_the_fix_has_the_key_lifetime_if_the_retries_outlast_it(archlint, path, code, outlasts):
+    cite_language_of({path: code})
+    write({path: code})
+    (finding,) = blocks(archlint)
+    assert bool(re.search(r"\b(?:24h|1d)\b", finding["remedy"])) == outlasts
