@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-from archlint.source_code.readers.markers import is_claim, is_insert
+from archlint.source_code.readers.markers import is_claim
 from archlint.source_code.retries.attempts import AttemptTracer
 from archlint.source_code.retries.failures import is_error_of
 from archlint.source_code.retries.payments import is_one_of, provider_of
@@ -16,6 +16,7 @@ from archlint.source_code.retries.records import (
     constant_of,
     field_name,
     is_keyed,
+    is_looked_up,
     is_query,
     is_set,
     is_sql,
@@ -89,15 +90,18 @@ class NextAttempt:
         data = {term for argument in self._failed.write.term.arguments for term in argument.walk()}
         owners = (term for saved in self._state.values for term in saved.step.owner.chain())
         for record in data.union(owners).intersection(self._trace.variables):
-            # A lookup that finds nothing raises, or returns a null that does. A loop over it has no items.
-            if self._failed.is_in_memory(record) or is_named("filter", record.name) or is_insert(record):
+            if self._failed.is_in_memory(record):
                 continue
-            is_in_batch = record.kind == "item" and record.parts[0] is not NOTHING and record in data
-            yield (
-                self._state.may_affect(record)
-                if is_in_batch and not any(selected_by(record))
-                else self._state.finds(record)
-            )
+            # A batch may select its records in code that the trace doesn't show.
+            if (
+                record.kind == "item"
+                and record in data
+                and record.parts[0] is not NOTHING
+                and not any(selected_by(record))
+            ):
+                yield self._state.may_affect(record)
+            elif is_looked_up(record):  # without a row it raises, or returns a null that does
+                yield self._state.finds(record)
         line_at = self._failed.tracer.code.line_at
         assertions = [step for step in self._earlier if step.is_statement and has_verb("asserts", step.term.name)]
         assertions += (step for step in self._trace.comparisons if line_at(step.term.place).split()[:1] == ["assert"])
@@ -111,7 +115,7 @@ class NextAttempt:
         if any(is_error_of(term, test, self._trace) for term in test.chain()) or has_word("error", test.name):
             inserts = self._inserts_among([step for step in self._earlier if step.term in test.walk()])
             return Answer.YES if inserts and self._handles_duplicates() else Answer.SAME
-        if test.kind == "operation" and test.name == "==":
+        if test.name == "==" and len(test.parts) == 2:
             subject, value = sorted(test.parts, key=lambda part: constant_of(part) is not None)
             return self._is_among(subject, (value,))
         if "1" in self._trace.compared_with.get(test, ()) and has_word("state", test.name):  # 1 isn't just true

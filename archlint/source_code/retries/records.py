@@ -17,11 +17,11 @@ EXISTS = "<exists>"
 STATE = "<state>"
 """The field behind `sending!` and `queued?`, whatever its name is."""
 ANY_STATE = "<any>"
-"""What a method such as `start!` may set."""
-_HELD = "held lock"
+"""What a method such as `start!` may set. Unlike a real field, these and the keys of a cache are in brackets."""
 TRUE = Term("constant", "true")
 UNKNOWN = Term("opaque")
 
+_HELD = "held lock"
 _MAX_SQL_LENGTH = 2000
 _SQL = re.compile(r"(?is)\s*+(select|update|insert|delete)\b.*?(?:\bfrom|\binto|(?<=update))\s++\W?(\w++)")
 _SQL_FIELD = re.compile(r"(?i)\b(\w++)\W?\s*+(=|!=|<>|(?:is not|is|not in|in)\b)\s*+(\([^()]*+\)|'[^']*+'|[^\s,]++)")
@@ -69,9 +69,8 @@ def constant_of(value: Term) -> Term | None:
         return constant_of(value.parts[0])
     if value.kind in LITERALS or plain(value.name) in ("auto", "iota"):
         return value
-    *_, root = value, *value.chain()
     is_symbol = all(term.kind in ("name", "member") for term in value.chain()) and value.name[:1].isupper()
-    return value if is_symbol and (root.name[:1].isupper() or value.receiver is root) else None
+    return value if is_symbol else None
 
 
 def receivers_of(term: Term) -> Iterator[Term]:
@@ -82,9 +81,10 @@ def receivers_of(term: Term) -> Iterator[Term]:
 def record_of(member: Term, trace: CodeTrace) -> Term:
     """Return a member's receiver. In a Ruby class, a member without one stands for an instance of that class."""
     use = trace.unresolved.get(member)
-    is_implicit = member.receiver is NOTHING and use is not None and "bare-calls" in trace.entry.module.grammar.traits
-    is_in_class = use is not None and any(f"class {use.owner} <" in found.module.text for found in trace.followed)
-    return Term("name", use.owner) if use and is_implicit and is_in_class else member.receiver
+    if use is None or member.receiver is not NOTHING:
+        return member.receiver
+    is_in_model = any(f"class {use.owner} <" in found.module.text for found in trace.followed)
+    return Term("name", use.owner) if is_in_model else NOTHING
 
 
 @trace_cache(8192)
@@ -97,20 +97,20 @@ def tables_of(record: Term, trace: CodeTrace) -> frozenset[str]:
             break
         if term.kind == "call" and term.receiver is NOTHING and term.name.endswith("!"):
             names.append(record_of(term, trace).name)
-        if is_insert(term) and not is_claim(term) and (noun := _nouns("_".join(words_in(term.name)[1:]))):
+        if is_insert(term) and not is_claim(term) and (noun := _table_name("_".join(words_in(term.name)[1:]))):
             return frozenset([noun])  # `order.create_payment`
         if not has_verb("changes a state", term.name):  # its result is a count or an error
             names += (name for name, _ in trace.variables.get(term, ()))
         models = (argument for argument in term.arguments[:1] if argument.kind != "call")
         names += (model.name for model in models if model.name[:1].isupper() or plain(term.name) == "table")
         # In a handler, a variable that its `try` assigns is null.
-        if term.kind not in ("call", "constant") and not term.name.isdecimal() and _nouns(term.name):
+        if term.kind not in ("call", "constant") and not term.name.isdecimal() and _table_name(term.name):
             names.append(term.name)
             break
-    return frozenset(filter(None, map(_nouns, names)))
+    return frozenset(filter(None, map(_table_name, names)))
 
 
-def _nouns(name: str) -> str:
+def _table_name(name: str) -> str:
     words = (word for word in words_in(name) if not is_named("no table", word) and not is_named("connection", word))
     return "" if has_verb("reads", name) or has_verb("loads", name) else re.sub("(?:ies|y|s)$", "", "".join(words))
 
@@ -134,12 +134,15 @@ def _changes_of(step: Step) -> Iterator[FieldValues]:
     elif statement := _statement_of(call):
         yield from _saved_by_sql(call, statement[1].lower())
     elif has_verb("unsets", name) or has_verb("deletes", name) or plain(name) == "unlock":
-        field = EXISTS if has_verb("deletes", name) else _HELD
+        # `options.delete(:name)` only removes an entry.
+        is_whole_row = (
+            has_verb("deletes", name) and not _nouns_of(call) and all(part.kind != "text" for part in arguments)
+        )
+        field = EXISTS if is_whole_row else _HELD
         yield FieldValues(key_field(call.arguments[0]) if is_keyed(call) else field, (NULL,))
     elif is_keyed(call) and (has_verb("stores", name) or is_claim(call)):
-        yield FieldValues(
-            key_field(call.arguments[0]), (arguments[1] if plain(name) == "set" and arguments[1:] else TRUE,)
-        )
+        value = arguments[1] if plain(name) == "set" and arguments[1:] else TRUE
+        yield FieldValues(key_field(call.arguments[0]), (value,))
     elif is_insert(call):
         yield FieldValues(EXISTS, (TRUE,))
         yield from _entries(arguments, "saved values")
@@ -155,9 +158,8 @@ def _changes_of(step: Step) -> Iterator[FieldValues]:
 
 def is_update(call: Term) -> bool:
     """Return whether a call updates rows. In SQLAlchemy, a later call has the values."""
-    return call.kind == "call" and (
-        has_word("update", call.name) or (call.name == "values" and is_update(list(call.chain())[-1]))
-    )
+    calls = call.chain() if call.name == "values" else [call]
+    return call.kind == "call" and any(has_word("update", term.name) for term in calls)
 
 
 def is_query(call: Term) -> bool:
@@ -166,6 +168,13 @@ def is_query(call: Term) -> bool:
     is_on_store = call.kind == "call" and call.receiver not in (NOTHING, SELF) and not call.name.endswith("?")
     is_named_so = is_named("result", call.name) or (is_on_store and (has_query_verb or is_update(call)))
     return is_named_so or is_sql(call) or is_keyed(call)
+
+
+def is_looked_up(record: Term) -> bool:
+    """Return whether a record comes from a query that has nothing to return if no row matches."""
+    calls = [term.name for term in receivers_of(record) if term.kind == "call" and not is_keyed(term)]
+    is_found = any(has_verb("selects", name) for name in calls) and not is_named("filter", record.name)
+    return is_found and not any(has_word("new row", name) for name in calls)
 
 
 def is_keyed(call: Term) -> bool:
@@ -181,8 +190,13 @@ def key_field(key: Term) -> str:
     return f"<{key.spelling}>"
 
 
+def _nouns_of(call: Term) -> list[str]:
+    """Return the words after a call's verb that may name a field."""
+    return [word for word in words_in(call.name)[1:] if not is_named("any field", word)]
+
+
 def _updates(call: Term, arguments: Sequence[Term]) -> Iterator[FieldValues]:
-    _, *nouns = (word for word in words_in(call.name) if not is_named("any field", word))
+    nouns = _nouns_of(call)
     selection = _selection_of(call)
     entries = list(_entries([argument for argument in arguments if argument is not selection], "saved values"))
     if entries:
@@ -221,8 +235,9 @@ def selected_by(query: Term) -> Iterator[FieldValues]:
     """Yield what the rows of a query must have. A filter that isn't understood has the value UNKNOWN."""
     for call in receivers_of(query):
         is_negated = has_word("negation", call.name)
-        if call.kind == "member" and call is not query and is_state_value(call.name):  # `Payout.queued`
-            yield FieldValues(STATE, (Term("text", call.name),), is_negated)
+        is_on_table = call.receiver.name[:1].isupper() or call.receiver.name.endswith("s")
+        if call.kind == "member" and is_on_table and is_state_value(call.name):  # a scope, such as `Payout.queued`
+            yield FieldValues(STATE, (UNKNOWN,))
         elif call.kind == "call":
             yield from (found._replace(is_negated=found.is_negated != is_negated) for found in _filters(call))
 
@@ -251,9 +266,8 @@ def _filters(call: Term) -> Iterator[FieldValues]:
 
 
 def _conditions_in(term: Term) -> Sequence[Term]:
-    return (
-        term.parts if term.kind in ("callback", "choice") or term.name in ("&", "|", "and", "and_", "or", "or_") else ()
-    )
+    is_combined = term.name.rstrip("_") in ("&", "|", "and", "or")
+    return term.parts if is_combined or term.kind in ("callback", "choice") else ()
 
 
 def _selection_of(update: Term) -> Term:

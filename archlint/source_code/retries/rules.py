@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 import re
 from collections.abc import Iterable, Iterator, Sequence
+from itertools import chain
 
 from archlint.knowledge.retries import RetryLibrary
 from archlint.records import dataclass, replace
@@ -36,7 +37,8 @@ class RetryRule:
 
     It does so after `errors` that leave that code and aren't `excluded`, and whenever `again` is true. If a call asks
     for the retry, `order` is its step. `job` names the job that is retried, up to `retries` times and after `delay`
-    seconds each. None is the library's default. It `is_doubtful` if an option that may disable it can't be evaluated.
+    seconds each. None is the default of the technology `backoff_of`, or else of the library. It `is_doubtful` if an
+    option that may disable it can't be evaluated. With `again_raises`, asking for the retry throws an error.
     """
 
     place: CodeLine
@@ -59,7 +61,9 @@ class RetryRule:
 
     def is_ended_by(self, call: Term) -> bool:
         """Return whether a call gives the job up, as Laravel's `$this->fail()` does."""
-        return self.library is not None and call.name in self.library.ends and _is_on_job(call)
+        # A BullMQ worker gets its job as the parameter of a callback.
+        is_on_job = call.receiver is SELF or call.receiver.name == "job" or call.receiver.parts == (NOTHING,)
+        return is_on_job and self.library is not None and call.name in self.library.ends
 
     def limited_by(self, limits: Sequence[Term], *, counts_first: bool = False) -> Iterator[RetryRule]:
         """Yield the rule with the first of these limits, if there is one, unless that leaves a single attempt."""
@@ -114,9 +118,8 @@ def count_of(value: Term) -> int | None:
 
 def limits_in(options: Sequence[str], arguments: Sequence[Term]) -> list[Term]:
     """Return the values of these options, or else the arguments that may hold them unseen."""
-    items = (
-        term for argument in arguments for term in (argument.parts if argument.kind == "collection" else [argument])
-    )
+    literals = (argument.parts if argument.kind == "collection" else [argument] for argument in arguments)
+    items = chain.from_iterable(literals)
     return values_of(options, arguments) or [item for item in items if item.kind not in ("pair", "callback", *LITERALS)]
 
 
@@ -147,14 +150,7 @@ def requested_retries(tracer: AttemptTracer, library: RetryLibrary, job: str) ->
     """Yield each call by which a job asks to run again, such as `self.retry()`, after its rule."""
     for step in tracer.trace.steps:
         call = step.term
-        if call.name in library.again and _is_on_job(call):
+        is_on_job = call.receiver in (NOTHING, SELF) or call.receiver.kind in ("function", "input")
+        if call.name in library.again and is_on_job:
             reason = f"retried by `{call.name}()`"
             yield RetryRule(call.place, reason, library, again=step.condition, order=step.order, job=job), call
-
-
-def _is_on_job(call: Term) -> bool:
-    owner = call.receiver
-    is_own = owner in (NOTHING, SELF) or owner.kind in ("function", "input")
-    return call.kind == "call" and (
-        is_own or owner.name == "job" or (owner.kind == "item" and owner.parts[0] is NOTHING)
-    )

@@ -127,9 +127,10 @@ class SavedState:
         return Answer.UNKNOWN if None in results and True not in results else ANSWERS[any(results) != asked.is_negated]
 
     def _is_in_state(self, value: Term, predicate: str, *, was_false: bool) -> Answer:
+        code = self._attempt.tracer.code
         state = constant_of(value)
         definitions = (f"{keyword} {predicate}" for keyword in ("def", "function"))
-        if state is None or not plain(state.name).isalpha() or any(map(self._attempt.tracer.code.having, definitions)):
+        if state is None or not plain(state.name).isalpha() or any(map(code.having, definitions)):
             return Answer.UNKNOWN
         asked = set(field_name(predicate).split("_"))
         saved = set(field_name(state.name).split("_"))
@@ -137,6 +138,9 @@ class SavedState:
             return Answer.YES
         if asked < saved or saved < asked:
             return Answer.UNKNOWN
+        enums = [text for text in map(code.read, code.having("enum")) if all(word in text for word in saved)]
+        if enums and not any(word in text.lower() for word in asked for text in enums):
+            return Answer.SAME  # it is no value of that enum
         # Rails defines a predicate for each value of an enum. Elsewhere it may be a flag, which stays true.
         return Answer.NO if was_false or predicate.endswith("?") else Answer.UNKNOWN
 

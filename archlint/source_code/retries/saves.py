@@ -77,7 +77,7 @@ class FailedAttempt:
         call = change.term
         is_setter = has_verb("assigns", call.name) and len(call.arguments) == 1 and not is_update(call.receiver)
         is_assignment = call.kind == "pair" or is_setter
-        if is_keyed(call) or (call.kind == "pair" and call.parts[0].kind != "text"):
+        if is_keyed(call) or (call.kind == "pair" and call.parts[0].kind != "text" and change.owner.kind == "name"):
             return True  # a cache takes no part in a transaction
         if is_assignment and self.is_in_memory(change.owner):
             return True
@@ -106,10 +106,9 @@ class FailedAttempt:
             has_rule = any(has_word("rollback", argument.label) for argument in transaction.arguments)
             return has_rule or not any(is_named("checked error", name) for name in self.failure.names)
         # With `$transaction(async (tx) => ...)`, only what uses `tx` is a part of it.
-        handles = {
-            term for term in self.tracer.trace.variables if term.kind == "item" and term.scopes[-1] is transaction
-        }
-        needs_handle = bool(handles) and "class-files" not in self.tracer.trace.entry.module.grammar.traits
+        trace = self.tracer.trace
+        handles = {term for term in trace.variables if term.kind == "item" and term.scopes[-1] is transaction}
+        needs_handle = bool(handles) and "class-files" not in trace.entry.module.grammar.traits
         return not needs_handle or not handles.isdisjoint((*change.term.walk(), *change.owner.walk()))
 
     def _awaits_commit(self, change: Step, later: Sequence[Step]) -> bool:
@@ -131,14 +130,13 @@ def _command_of(call: Term) -> str:
 def _is_transaction(scope: Term) -> bool:
     if scope.kind == "loop" or any(has_word("key store", term.name) for term in scope.chain()):
         return False
-    return is_named("transaction", scope.name) or any(
-        has_word("transaction", term.name) for term in (scope, scope.receiver)
-    )
+    return is_named("transaction", scope.name) or has_word("transaction", f"{scope.name} {scope.receiver.name}")
 
 
 def _saves(call: Term, assignment: Step) -> bool:
     """Return whether a call saves an assignment: it gets the record, or saves a whole session."""
-    if call.kind != "call" or not (has_verb("commits", call.name) or call.name.endswith("!")):
+    is_on_record = call.receiver.identity == assignment.owner.identity
+    if call.kind != "call" or not (has_verb("commits", call.name) or (is_on_record and call.name.endswith("!"))):
         return False
     lists = (argument.parts[1] for argument in call.arguments if argument.label == "update_fields")
     fields = [field_name(name.name) for listed in lists for name in listed.parts]
@@ -146,4 +144,4 @@ def _saves(call: Term, assignment: Step) -> bool:
         return False
     is_on_session = call.receiver is NOTHING or is_named("connection", call.receiver.name)
     is_on_session = is_on_session or has_word("whole session", call.name)
-    return is_on_session or any(part.identity == assignment.owner.identity for part in call.walk())
+    return is_on_session or any(part.identity == assignment.owner.identity for part in (*call.chain(), *call.arguments))

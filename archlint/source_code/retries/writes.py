@@ -85,16 +85,14 @@ def _is_header(passed: PassedValue) -> bool:
 
 
 def _may_be_renewed(key: Term, trace: CodeTrace) -> bool:
-    """Return whether a key is generated, or is or contains an argument of the traced function."""
+    """Return whether a key is generated, or contains an argument of the traced function or a new row's ID."""
 
     def parts_of(term: Term) -> Sequence[Term]:
         is_field = term.kind == "member" and not has_part("key", term.name) and not is_computing(term)
         return () if is_field or is_stored(term) else term.parts
 
-    parts = key.walk(parts_of)
-    return any(changing_terms(key, trace)) or any(
-        term.kind == "input" or is_id_of_new_row(term, None, trace) for term in parts
-    )
+    may_differ = any(term.kind == "input" or is_id_of_new_row(term, None, trace) for term in key.walk(parts_of))
+    return may_differ or any(changing_terms(key, trace))
 
 
 def _may_write(call: Term) -> bool:

@@ -268,6 +268,23 @@
       end
     end
   body: order.pay
+- id: sidekiq-flag-beside-enum
+  verdict: block
+  model: |-
+    class Order < ApplicationRecord
+      enum :status, %i[queued sending sent]
+    end
+  body: |-
+    return unless order.approved?
+    order.sending!
+    PAY
+- id: sidekiq-other-record-saved
+  verdict: block
+  body: |-
+    return unless order.status == "new"
+    order.status = "busy"
+    Audit.create!(order: order)
+    PAY
 - id: bullmq-other-constant
   verdict: block
   body: |-
@@ -492,6 +509,18 @@
     PAY
     rescue ActiveRecord::RecordNotUnique
     nil
+- id: sidekiq-entry-deleted
+  verdict: block
+  load: order = Order.find(id).attributes
+  body: |-
+    order.delete(:note)
+    PAY
+- id: sidekiq-record-built-again
+  verdict: block
+  load: 'order = Order.find_or_initialize_by(number: id, status: "new")'
+  body: |-
+    order.update!(status: "busy")
+    PAY
 - id: sidekiq-plain-insert
   verdict: block
   body: |-

@@ -192,30 +192,33 @@ def test_the_shortcuts_miss_no_file_that_completes_a_risk(archlint, program):
         assert bool(blocks(archlint)) != was_risky, last
 
 
-SIDEKIQ = "class PayJob\n  include Sidekiq::Job\n  {}\n  def perform(cents)\n    Stripe::Transfer.create(amount: cents)\n  end\nend\n"
+SIDEKIQ = """class PayJob
+  include Sidekiq::Job
+  {}
+  def perform(cents)
+    Stripe::Transfer.create(amount: cents)
+  end
+end
+"""
 ENQUEUE = "class {}\n  def pay\n    PayJob{}.perform_async(cents)\n  end\nend\n"
 GUARDED = FEES.replace(CHARGE, f"if {{}}:\n        return\n    fee.status = 'busy'\n    fee.save()\n    {CHARGE}")
 SKIPS = GUARDED.format("fee.status != 'new'")
 UNKNOWN = GUARDED.format("not fee.can_charge()")
 
 
-def doubts(archlint) -> list[str]:
-    return [note["detail"] for note in report_of(archlint)["since"]["code"]]
-
-
 @pytest.mark.parametrize(
     ("base", "head", "blocked", "notes"),
     [
-        pytest.param(SKIPS, GUARDED.format("fee.status == 'paid'"), 1, [], id="guard lets it through"),
-        pytest.param(SKIPS, UNKNOWN, 0, ["guard"], id="guard becomes unknown"),
-        pytest.param(UNKNOWN, f"import os\n{UNKNOWN}", 0, [], id="existing doubt"),
-        pytest.param(UNKNOWN, FEES, 1, [], id="doubt becomes certain"),
-        pytest.param(FEES, UNKNOWN, 0, [], id="possible repair"),
+        pytest.param(SKIPS, GUARDED.format("fee.status == 'paid'"), 1, 0, id="guard lets it through"),
+        pytest.param(SKIPS, UNKNOWN, 0, 1, id="guard becomes unknown"),
+        pytest.param(UNKNOWN, f"import os\n{UNKNOWN}", 0, 0, id="existing doubt"),
+        pytest.param(UNKNOWN, FEES, 1, 0, id="doubt becomes certain"),
+        pytest.param(FEES, UNKNOWN, 0, 0, id="possible repair"),
         pytest.param(
             FEES.replace(",))", ",), max_retries=0)"),
             FEES.replace(",))", ",), max_retries=settings.RETRIES)"),
             0,
-            ["retry-option"],
+            1,
             id="limit becomes unknown",
         ),
     ],
@@ -225,7 +228,8 @@ def test_a_new_doubt_needs_a_review_and_never_blocks(archlint, base, head, block
     commit({"fees.py": base})
     write({"fees.py": head})
     assert len(blocks(archlint)) == blocked
-    assert [detail for detail in doubts(archlint) if detail != "retry"] == notes
+    line = head.split("\n").index(f"    {CHARGE}") + 1
+    assert [note["line"] for note in report_of(archlint)["since"]["code"]].count(line) == notes
 
 
 def test_a_new_place_that_enqueues_a_job_with_retries_blocks(archlint):
