@@ -186,8 +186,11 @@ class NextAttempt:
         if has_word("not found", handler.name):
             found = first_change(self._state.finds(step.term) for step in tried if has_verb("reads", step.term.name))
             return _OPPOSITES.get(found, found)
-        is_for_duplicates = has_word("duplicate key", handler.name) if handler.name else self._handles_duplicates()
-        return Answer.YES if is_for_duplicates and self._inserts_among(tried) else Answer.SAME
+        is_named_so = has_word("duplicate key", handler.name) or is_named("duplicate key", handler.name)
+        is_for_duplicates = is_named_so if handler.name else self._handles_duplicates()
+        # A session only inserts its new rows when it is saved.
+        inserting = self._earlier if any(has_word("whole session", step.term.name) for step in tried) else tried
+        return Answer.YES if is_for_duplicates and self._inserts_among(inserting) else Answer.SAME
 
     def _inserts_among(self, steps: Sequence[Step]) -> list[Step]:
         """Return the steps whose new rows are still there."""

@@ -152,8 +152,15 @@ def _changes_of(step: Step) -> Iterator[FieldValues]:
         yield from _entries([argument for argument in arguments if argument.kind == "collection"], "saved values")
     elif name.endswith("!") and not arguments and is_state_value(name):
         yield FieldValues(STATE, (Term("text", name),))
-    elif step.is_statement and name.endswith("!") and not has_verb("reads", name) and not is_named("reloads", name):
+    elif step.is_statement and _may_be_event(call):
         yield FieldValues(ANY_STATE, (UNKNOWN,))
+
+
+def _may_be_event(call: Term) -> bool:
+    """Return whether a call may be an event of a record's state machine, such as `start!` or `submit()`."""
+    is_plain_verb = len(words_in(call.name)) == 1 and not call.arguments and is_looked_up(call.receiver)
+    is_harmless = has_verb("reads", call.name) or is_named("reloads", call.name)
+    return (is_plain_verb or call.name.endswith("!")) and not is_harmless
 
 
 def is_update(call: Term) -> bool:
@@ -201,9 +208,10 @@ def _updates(call: Term, arguments: Sequence[Term]) -> Iterator[FieldValues]:
     entries = list(_entries([argument for argument in arguments if argument is not selection], "saved values"))
     if entries:
         yield from entries
-    elif nouns and arguments and plain(call.name).startswith(("set", "update")):  # `setStatus(SENT)`
+    elif nouns and arguments and has_verb("names a field", call.name):  # `setStatus(SENT)`
         yield FieldValues("_".join(nouns), (arguments[-1],))
-    elif not nouns and arguments and arguments[0].kind == "text":  # `update_column(:status, :sent)`, `touch(:sent_at)`
+    elif not nouns and arguments and arguments[0].kind == "text" and has_verb("names a field", call.name):
+        # `update_column(:status, :sent)`, `touch(:sent_at)`
         yield FieldValues(field_name(arguments[0].name), (arguments[1] if arguments[1:] else TRUE,))
     elif nouns or not is_update(call) or len(arguments) > 1:
         yield FieldValues(ANY_STATE, (UNKNOWN,))

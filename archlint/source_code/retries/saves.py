@@ -84,6 +84,8 @@ class FailedAttempt:
         later = [step for step in self.steps if step.order > change.order]
         transactions = [scope for scope in call.scopes if _is_transaction(scope) and self._is_repeated(scope)]
         undone = [scope for scope in transactions if scope in self.failure.unwound]
+        if any(is_named("after commit", scope.name) for scope in self.write.term.scopes):
+            undone = []
         is_separate = any(term.name == "REQUIRES_NEW" for scope in transactions[-1:] for term in scope.walk())
         if undone and (transactions[-1] in undone or not is_separate):
             return False if self._rolls_back(undone[0], change) else None

@@ -617,6 +617,12 @@
     int n = jdbc.update("update orders set status = ? where id = ? and status = ?", "BUSY", id, "NEW");
     if (n != 1) return;
     PAY
+- id: polly-unique-insert
+  verdict: safe
+  body: |-
+    db.Payments.Add(new Payment { OrderId = id });
+    try { await db.SaveChangesAsync(); } catch (DbUpdateException) { return; }
+    PAY
 - id: polly-lookup-that-raises
   verdict: safe
   load: var order = await db.Orders.SingleAsync(o => o.Id == id && o.Status == Status.New);
@@ -644,6 +650,15 @@
         order.status = "busy"
         order.save()
     PAY
+- id: celery-write-after-commit
+  verdict: safe
+  body: |-
+    with transaction.atomic():
+        if order.status != "new":
+            return
+        order.status = "busy"
+        order.save()
+        transaction.on_commit(lambda: PAY)
 - id: celery-atomic-decorator
   verdict: block
   options: |-
@@ -998,6 +1013,13 @@
     if order.status == "paid":
         return
     order.mark_processing()
+    PAY
+- id: celery-unknown-event
+  verdict: review
+  body: |-
+    if order.status != "new":
+        return
+    order.submit()
     PAY
 - id: celery-unknown-policy
   verdict: review
