@@ -13,7 +13,7 @@ from archlint.records import dataclass
 _PROVIDER_LISTS = ("key_in_params", "own_methods", "repeatable", "lookups", "balances", "full_amounts")
 _LIBRARY_LISTS = (
     "used", "marks", "methods", "errors", "excluded", "results", "attempts", "retries", "again", "stops", "counters",
-    "vetoes", "enabled_by", "ends", "delays", "enqueues", "enqueues_with",
+    "vetoes", "enabled_by", "ends", "delays", "enqueues", "enqueues_with", "unlimited",
 )  # fmt: skip
 
 
@@ -84,6 +84,7 @@ class RetryLibrary:
     by_default  whether a job is retried without any setting. `default_retries` is how often, unless the catalogue says
     errors      options that select the retried errors. `excluded` rule errors out, and `results` select responses
     attempts    options that count all attempts. `retries` count those after the first
+    unlimited   values of those options that mean no limit
     again       calls that run the job again
     stops       errors that end the retries. `ends` are the calls that do
     delays      options with the time before a retry
@@ -112,6 +113,7 @@ class RetryLibrary:
     vetoes: tuple[str, ...]
     application: str | None
     enabled_by: tuple[str, ...]
+    unlimited: tuple[str, ...]
     ends: tuple[str, ...]
     delays: tuple[str, ...]
     enqueues: tuple[str, ...]

@@ -18,7 +18,7 @@ providers:
       - {does: captures an amount, resource: payment_intent, methods: [capture], only_with_false: final_capture}
     repeatable: [capture, confirm, cancel, pay, update, modify, delete]
     lookups: [list, search, all, amount_refunded, refunded]
-    balances: [balance, amount_refunded]
+    balances: [balance]
     full_amounts: [amount, amount_captured, amount_received]
     source: stripe-python 17.2, stripe/_refund.py, _payment_intent.py, params/_payment_intent_capture_params.py; stripe/stripe-go, stripe.go
 
@@ -127,6 +127,7 @@ jobs:
     retries: [max_retries]
     again: [retry]
     default_retries: 3
+    unlimited: ["null"]
     stops: [Ignore]
     delays: [countdown, default_retry_delay]
     counters: [request.retries]
@@ -138,6 +139,7 @@ jobs:
     by_default: true
     excluded: [throws]
     retries: [max_retries]
+    unlimited: ["null"]
     vetoes: [retry_when]
     delays: [max_backoff]  # in milliseconds
     enqueues: [send, message]
@@ -164,6 +166,7 @@ jobs:
     again: [retry_job]
     delays: [wait]
     default_retries: 4
+    unlimited: [unlimited]
     counters: [executions]
     source: rails/rails, activejob/lib/active_job/exceptions.rb
   # A stalled job also runs again, but that takes a lost worker.
@@ -172,6 +175,7 @@ jobs:
     marks: [Worker, WorkerHost]
     methods: [process]
     attempts: [attempts]
+    unlimited: [Infinity]
     stops: [UnrecoverableError]
     ends: [discard]  # until version 6
     counters: [attemptsMade, attemptsStarted]
@@ -181,6 +185,7 @@ jobs:
     marks: [ShouldQueue, ShouldQueueAfterCommit]
     methods: [handle, __invoke]
     attempts: [tries]
+    unlimited: ["0"]
     again: [release]
     ends: [fail, delete]
     delays: [backoff]

@@ -141,9 +141,8 @@ class _WriteSearch:
             with self._budget.for_one_citation():
                 tracer = follow_definition(route.entry, self._code, _deciding_terms, route.files, route.names)
                 for write in _retried_in(tracer):
-                    self._found.setdefault(
-                        (write.place, write.retried_at, write.queue and write.unit, write.doubt or ""), write
-                    )
+                    key = write.place, write.retried_at, write.queue and write.unit, write.doubt or ""
+                    self._found.setdefault(key, write)
                 if is_exposed(tracer):
                     self._exposed.add(route.entry)
         except UNVERIFIABLE:

@@ -167,9 +167,14 @@ def refunds_everything(write: Step, provider: PaymentProvider, payment: PaymentM
     if payment.only_with != "amount":
         return False
     amounts = _values_named("amount", write, trace) or write.term.arguments[payment.position :][:1]
-    if len(amounts) != 1 or amounts[0].kind != "member" or not is_one_of(amounts[0].name, provider.full_amounts):
+    amount = amounts[0] if len(amounts) == 1 else NOTHING
+    if amount.kind == "operation" and is_one_of(
+        amount.parts[-1].name, provider.lookups
+    ):  # less what is already refunded
+        amount = amount.parts[0]
+    if amount.kind != "member" or not is_one_of(amount.name, provider.full_amounts):
         return False
-    charge = amounts[0].receiver
+    charge = amount.receiver
     references = [passed.value for passed in values_reaching(write, trace) if not is_free_data(passed)]
     fields = [value for value in references if value.kind == "member" and value.receiver.identity == charge.identity]
     lookups = [call for call in charge.chain() if is_one_of(call.name, ["retrieve", "get", "find"]) and call.arguments]

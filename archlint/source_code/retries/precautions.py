@@ -50,7 +50,7 @@ def asks_provider(write: TracedWrite, rule: RetryRule, tracer: AttemptTracer) ->
         return rule.covers(term.scopes) and any(provider_of(call, tracer.code) for call in term.chain())
 
     data = (term for argument in write.step.term.arguments for term in argument.walk())
-    if any(is_one_of(part.name, provider.balances) and is_answer(term) for term in data for part in term.chain()):
+    if any(is_one_of(term.receiver.name, provider.balances) and is_answer(term) for term in data):
         return True
     tests = *trace.tests_in(write.step.condition), *trace.tests_in(rule.again)
     return any(is_one_of(term.name, provider.lookups) and is_answer(term) for test in tests for term in test.walk())
@@ -92,13 +92,8 @@ class NextAttempt:
         for record in data.union(owners).intersection(self._trace.variables):
             if self._failed.is_in_memory(record):
                 continue
-            # A batch may select its records in code that the trace doesn't show.
-            if (
-                record.kind == "item"
-                and record in data
-                and record.parts[0] is not NOTHING
-                and not any(selected_by(record))
-            ):
+            is_in_batch = record.kind == "item" and record in data and record.parts[0] is not NOTHING
+            if is_in_batch and not any(selected_by(record)):  # code that the trace doesn't show may select it
                 yield self._state.may_affect(record)
             elif is_looked_up(record):  # without a row it raises, or returns a null that does
                 yield self._state.finds(record)
@@ -113,6 +108,7 @@ class NextAttempt:
         if test.kind == "raises":
             return self._raises(test)
         if any(is_error_of(term, test, self._trace) for term in test.chain()) or has_word("error", test.name):
+            # An error that is returned, as in Go.
             inserts = self._inserts_among([step for step in self._earlier if step.term in test.walk()])
             return Answer.YES if inserts and self._handles_duplicates() else Answer.SAME
         if test.name == "==" and len(test.parts) == 2:
@@ -126,9 +122,8 @@ class NextAttempt:
             items = test.receiver.arguments  # `frozenset({...})`, `Set.of(...)`
             return self._is_among(test.parts[-1], items[0].parts if items[0].kind == "collection" else items)
         if test.kind == "index" or (test.name == "contains" and len(test.parts) == 2):
-            return first_change(
-                [self._state.has(test.receiver, is_set(key_field(test.parts[1]))), self._state.may_affect(test)]
-            )
+            has_key = self._state.has(test.receiver, is_set(key_field(test.parts[1])))
+            return first_change([has_key, self._state.may_affect(test)])
         return self._is_true(test)
 
     def _is_among(self, subject: Term, values: tuple[Term, ...]) -> Answer:
@@ -149,7 +144,8 @@ class NextAttempt:
         if is_claim(query) and (is_keyed(query) or not any(selected_by(query))):
             return self._claims_again(query, was_false=was_false)
         if has_verb("claims", query.name) and not is_state_value(query.name):
-            return Answer.SAME if any(saved.value is NULL for saved in self._state.values[-1:]) else Answer.UNKNOWN
+            is_released = any(saved.value is NULL for saved in self._state.values[-1:])
+            return Answer.SAME if is_released else Answer.UNKNOWN
         tables = (tables_of(insert.term, self._trace) for insert in self._inserts_among(self._earlier))
         is_association = test.kind == "member" and tables_of(test, self._trace) in tables  # `order.payments`
         if is_query(query) or is_association:
@@ -206,10 +202,9 @@ class NextAttempt:
         fields = [plain(saved.field).removesuffix("id") for saved in self._state.values if saved.step is insert]
         tables = () if has_part("claim", insert.term.name) else tables_of(insert.term, self._trace)
         texts = (code.read(path) for path in sorted({*code.having("nique"), *code.having("OneToOne")}))
-        lines = (
-            line
-            for text in texts
-            if any(table in text.lower().replace("_", "") for table in tables)
-            for line in text.split("\n")
-        )
-        return any(field in plain(line) for line in lines if _UNIQUE.search(line) for field in fields if field)
+        for text in texts:
+            if any(table in text.lower().replace("_", "") for table in tables):
+                constraints = [plain(line) for line in text.split("\n") if _UNIQUE.search(line)]
+                if any(field in constraint for constraint in constraints for field in fields if field):
+                    return True
+        return False

@@ -17,7 +17,6 @@ from archlint.source_code.retries.payments import is_one_of
 from archlint.source_code.tracing.calls import is_call_named
 from archlint.source_code.tracing.conditions import ALWAYS, NEVER, Condition
 from archlint.source_code.tracing.terms import LITERALS, NOTHING, SELF, CodeLine, Term
-from archlint.source_code.vocabulary import is_named
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,25 +72,24 @@ class RetryRule:
             return
         # `setting or 3` has a default. In other choices, both values count.
         is_choice = limit.kind == "choice" and all(part.kind in LITERALS for part in limit.parts)
-        counts = [_retries_of(value, counts_first) for value in (limit.parts if is_choice else [limit])]
-        if counts != [0] * len(counts):
+        counts = [self._retries_of(value, counts_first) for value in (limit.parts if is_choice else [limit])]
+        if any(count != 0 for count in counts):
             yield replace(self, retries=counts[0], is_doubtful=self.is_doubtful or not all(counts))
+
+    def _retries_of(self, limit: Term, counts_first: bool) -> float | None:
+        """Return how many retries a limit allows, or None if that isn't known."""
+        if self.library and limit.name in self.library.unlimited:
+            return math.inf
+        quantity = quantity_of(limit)
+        count = quantity.value if quantity else count_of(limit)
+        if count is None:
+            return 0 if limit.kind == "constant" and limit.name != "true" else None
+        return max(count - counts_first, 0)
 
     def delayed_by(self, delays: Sequence[Term], unit: float = 1) -> RetryRule:
         """Return the rule with the first of these delays, if that is a known time."""
         quantity = quantity_of(delays[0]) if delays else None
         return replace(self, delay=quantity.value * unit) if quantity else self
-
-
-def _retries_of(limit: Term, counts_first: bool) -> float | None:
-    """Return how many retries a limit allows, or None if that isn't known."""
-    if is_named("no limit", limit.name):
-        return math.inf
-    quantity = quantity_of(limit)
-    count = quantity.value if quantity else count_of(limit)
-    if count is None:
-        return 0 if limit.name == "false" else None
-    return max(count - counts_first, 0)
 
 
 def class_filters(values: Iterable[Term]) -> tuple[ErrorFilter, ...]:

@@ -1130,6 +1130,21 @@
   body: |-
     c = stripe.Charge.retrieve(order_id)
     stripe.Refund.create(charge=c.id, amount=c.amount)
+- id: celery-remaining-refund
+  verdict: safe
+  body: |-
+    charge = stripe.Charge.retrieve(order_id)
+    stripe.Refund.create(charge=charge.id, amount=charge.amount - charge.amount_refunded)
+- id: celery-amount-of-own-record
+  verdict: review
+  body: stripe.Refund.create(charge=order.payment.charge_id, amount=order.payment.amount)
+- id: celery-patch
+  verdict: review
+  body: 'requests.patch(URL, headers={"Idempotency-Key": str(uuid.uuid4())})'
+- id: laravel-null-tries
+  verdict: safe
+  options: public $tries = null;
+  body: PAY
 - id: celery-half-refund
   verdict: block
   body: |-

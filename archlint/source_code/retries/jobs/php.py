@@ -36,9 +36,7 @@ def job_retries(_: Step, tracer: AttemptTracer) -> Iterator[RetryRule]:
         rule = RetryRule(place, f"retried by {name}", laravel, errors=ALL_ERRORS, job=job.name, is_doubtful=has_veto)
         delays = filter(None, (inherited(name, job, code) for name in laravel.delays))
         rules.insert(0, rule.delayed_by([value_of(delay, code) for delay in delays]))
-    # 0 means unlimited.
-    limits = [Term("text", "unlimited") if count_of(value) == 0 else value for value in attempts]
-    yield from (limited for rule in rules for limited in rule.limited_by(limits, counts_first=True))
+    yield from (limited for rule in rules for limited in rule.limited_by(attempts, counts_first=True))
 
 
 def _attempts_of(job: CodeClass, code: ApplicationCode) -> tuple[CodeLine, str, list[Term]] | None:

@@ -102,8 +102,7 @@ def _sidekiq_retries(job: CodeClass, code: ApplicationCode, enqueued: list[Term]
         rule = replace(rule, place=options.place, reason="retried by `sidekiq_options`")
     else:
         limits = _default_limits(code)
-    if not limits or limits[0].name != "null":
-        yield from replace(rule, backoff_of=sidekiq.id).limited_by(limits)
+    yield from replace(rule, backoff_of=sidekiq.id).limited_by(limits)
 
 
 def _default_limits(code: ApplicationCode) -> list[Term]:
