@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from archlint.fix import Alternative, Fix
 from archlint.phrases import listed, listed_fields
-from archlint.plugin import WARNING, Trait, check
+from archlint.plugin import WARNING, Trait, check, show
 from archlint.production.blind_spots import how_to_paste
 from archlint.production.cited_code import ChangedCode, UncitedPayment
 from archlint.production.findings import FileFinding
@@ -118,16 +118,18 @@ def uncited_code(write: UncitedPayment) -> Iterator[FileFinding]:
     - A Stripe or Braintree payment is retried after a lost response, without a stable idempotency key.
     - Any write's idempotency key is generated inside its retry.
 
-    Other new jobs, schedules, retries and provider writes are named, and make the verdict "Needs review". The check
-    only applies if the manifest cites code, and only to the languages that it cites.
+    A guard only protects the write if the value that is saved before it makes the next attempt skip it. A guard or a
+    job's retry option that archlint can't evaluate makes the verdict "Needs review", as do other new jobs, schedules,
+    retries and provider writes. The check only applies if the manifest cites code, and only to the languages that it
+    cites.
 
     Why it matters: a lost response looks like a failure, although the write was applied. The provider only recognises
     the next attempt if it has the same key. A key that an SDK generates only covers that SDK's own retries.
 
     At 3 AM: the provider was slow for ten minutes, and hundreds of customers have paid twice.
 
-    How to fix: derive the idempotency key from the record's ID, and send it on every attempt. Then add the call to the
-    manifest, with an origin that cites it.
+    How to fix: derive the idempotency key from the record's ID, and send it on every attempt. End the retries before
+    the provider expires the key. Then add the call to the manifest, with an origin that cites it.
 
     When it is wrong: the write is protected in a way that archlint can't follow, or the retry never reaches it. Add the
     printed ignore comment, with your reason.
@@ -177,12 +179,15 @@ def uncited_code(write: UncitedPayment) -> Iterator[FileFinding]:
         # Each language spells the argument in its own way, so only an unusual name is given.
         name = "" if "idempotency" in write.key else f" (`{write.key}`)"
         fix = f"Derive an idempotency key{name} from the record's ID, and send it on every attempt."
+    if write.outlasted_lifetime:
+        lifetime = show(write.outlasted_lifetime, "s")
+        fix += f" Stop retrying within {lifetime}, because the provider may expire the key after that."
     harm = "pay twice" if write.does else "write twice"
     yield FileFinding(
         at=write.at,
         summary=summary,
         message=f"{call} {problem}, so it may {harm} after a lost response ({write.reason}, {write.retried_at})",
-        remedy=f"{fix} Then add the call to the manifest, with `read {write.citation}` for its `idempotency` "
-        "under `origins`.",
+        remedy=f"{fix} Then add the call to the manifest, with `read {write.citation}` for its "
+        "`idempotency` under `origins`.",
         related=tuple(related),
     )

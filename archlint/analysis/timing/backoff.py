@@ -63,6 +63,16 @@ class RetrySchedule(NamedTuple):
         return deliveries - _uncounted_attempts(self.backoff)
 
 
+def time_of_retries(library: Technology | None, retries: float | None, delay: float | None) -> float:
+    """Return the seconds that a job's retries may take, or 0 if that isn't known. None is the library's default."""
+    defaults = (default for default in (library.defaults if library else ()) if default.field == "max_deliveries")
+    count = retries or next(((_as_count(default.value) or 1) - 1 for default in defaults), 0)
+    if delay or math.isinf(count):
+        return count * (delay or 1)
+    backoffs = (backoff for backoff in (library.backoffs if library else ()) if backoff.when is None)
+    return next((sum(_longest_delays(backoff, int(min(count, _GROWING_DELAYS)))) for backoff in backoffs), 0)
+
+
 def _longest_delays(backoff: Backoff, retries: int) -> Iterator[float]:
     longest = backoff.longest or backoff.delays[0] * (backoff.longest_factor or math.inf)
     base = 0.0

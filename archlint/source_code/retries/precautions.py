@@ -2,16 +2,41 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 
+from archlint.source_code.readers.markers import is_claim
 from archlint.source_code.retries.attempts import AttemptTracer
+from archlint.source_code.retries.failures import is_error_of
 from archlint.source_code.retries.payments import is_one_of, provider_of
+from archlint.source_code.retries.records import (
+    EXISTS,
+    UNKNOWN,
+    FieldValues,
+    constant_of,
+    field_name,
+    is_keyed,
+    is_looked_up,
+    is_query,
+    is_set,
+    is_sql,
+    is_state_value,
+    key_field,
+    record_of,
+    selected_by,
+    tables_of,
+)
 from archlint.source_code.retries.rules import RetryRule
+from archlint.source_code.retries.saved_state import ANSWERS, Answer, SavedState, first_change
+from archlint.source_code.retries.saves import FailedAttempt
 from archlint.source_code.retries.writes import TracedWrite
 from archlint.source_code.tracing.conditions import NEVER
-from archlint.source_code.tracing.terms import LITERALS, NOTHING, SELF, Term
-from archlint.source_code.tracing.trace import CodeTrace, Step
-from archlint.source_code.vocabulary import has_part, has_verb, has_word, words_in
+from archlint.source_code.tracing.terms import NOTHING, NULL, Term
+from archlint.source_code.tracing.trace import Step
+from archlint.source_code.vocabulary import has_part, has_verb, has_word, is_named, plain
+
+_UNIQUE = re.compile(r"(?i)(?<![a-z])unique(?!\w*(?:violation|error))|OneToOne")
+_OPPOSITES = {Answer.YES: Answer.NO, Answer.NO: Answer.YES}
 
 
 def asks_provider(write: TracedWrite, rule: RetryRule, tracer: AttemptTracer) -> bool:
@@ -31,57 +56,155 @@ def asks_provider(write: TracedWrite, rule: RetryRule, tracer: AttemptTracer) ->
     return any(is_one_of(term.name, provider.lookups) and is_answer(term) for test in tests for term in test.walk())
 
 
-def is_marked_before(order: int, write: Step, rule: RetryRule, trace: CodeTrace) -> bool:
-    """Return whether the write depends on a marker that the attempt sets before the step `order` fails.
+class NextAttempt:
+    """Evaluates the guards of a write with the values that a failed attempt has saved."""
 
-    `return if paid?` doesn't help after a lost response, because the record is only marked after the write.
-    """
-    tests = [test for test in trace.tests_in(write.condition) if test.kind != "raises"]
-    tested = [term for test in tests for term in test.walk() if rule.covers(term.scopes)]
-    changes = [step for step in trace.steps[:order] if _is_change(step) and step is not write]
-    changes = [step for step in changes if trace.conditions.both(step.condition, write.condition) != NEVER]
-    if rule.job:  # its next run has a new memory
-        changes = [step for step in changes if _is_saved(step, changes)]
-    if any(has_part("claim", term.label) or term.label.lower() == "nx" for term in tested):
-        return not any(has_verb("unsets", step.term.name) for step in trace.steps[write.order :])
-    for change in changes:
-        if rule.covers(change.term.scopes) and any(_may_decide(change, test) for test in tests):
-            return True
-    # A batch probably selects the records that it hasn't marked yet.
-    items = {term for term in write.term.walk() if term.kind == "item" and rule.covers(term.scopes[:-1])}
-    return any(change.owner in items for change in changes)
+    def __init__(self, failed: FailedAttempt) -> None:
+        self._failed = failed
+        self._trace = failed.tracer.trace
+        self._state = SavedState(failed)
+        earlier = self._trace.steps[: failed.write.order]
+        self._earlier = [step for step in earlier if failed.rule.covers(step.term.scopes)]
 
+    def reaches_write(self) -> bool | None:
+        """Return whether it makes the write again, or None if that depends on a guard that can't be evaluated."""
+        conditions = self._trace.conditions
+        certain = possible = self._failed.write.condition
+        for test in self._trace.tests_in(certain):
+            truth = self._trace.truth(test)
+            is_repeated = any(self._failed.rule.covers(term.scopes) for term in test.walk())
+            answer = self._answer(test) if is_repeated else Answer.SAME
+            if answer is Answer.UNKNOWN:
+                certain = conditions.both(conditions.given(certain, truth), conditions.given(certain, -truth))
+                possible = conditions.either(conditions.given(possible, truth), conditions.given(possible, -truth))
+            elif answer is not Answer.SAME:
+                certain = conditions.given(certain, truth if answer is Answer.YES else -truth)
+                possible = conditions.given(possible, truth if answer is Answer.YES else -truth)
+        passes = set(self._guards_without_branch()) if self._state.values else set()
+        if Answer.NO in passes or conditions.both(self._failed.path, possible) == NEVER:
+            return False
+        return None if Answer.UNKNOWN in passes or conditions.both(self._failed.path, certain) == NEVER else True
 
-def _is_change(step: Step) -> bool:
-    name = step.term.name
-    return step.term.kind == "pair" or name.endswith("!") or has_verb("writes", name) or has_verb("sets", name)
+    def _guards_without_branch(self) -> Iterator[Answer]:
+        """Yield whether the attempt gets past each lookup, assertion and insert that may end it."""
+        data = {term for argument in self._failed.write.term.arguments for term in argument.walk()}
+        owners = (term for saved in self._state.values for term in saved.step.owner.chain())
+        for record in data.union(owners).intersection(self._trace.variables):
+            if self._failed.is_in_memory(record):
+                continue
+            is_in_batch = record.kind == "item" and record in data and record.parts[0] is not NOTHING
+            if is_in_batch and not any(selected_by(record)):  # code that the trace doesn't show may select it
+                yield self._state.may_affect(record)
+            elif is_looked_up(record):  # without a row it raises, or returns a null that does
+                yield self._state.finds(record)
+        line_at = self._failed.tracer.code.line_at
+        assertions = [step for step in self._earlier if step.is_statement and has_verb("asserts", step.term.name)]
+        assertions += (step for step in self._trace.comparisons if line_at(step.term.place).split()[:1] == ["assert"])
+        yield from (self._state.may_affect(step.term) for step in assertions)
+        if any(map(self._may_be_unique, self._inserts_among(self._earlier))):
+            yield Answer.UNKNOWN
 
+    def _answer(self, test: Term) -> Answer:
+        if test.kind == "raises":
+            return self._raises(test)
+        if any(is_error_of(term, test, self._trace) for term in test.chain()) or has_word("error", test.name):
+            # An error that is returned, as in Go.
+            inserts = self._inserts_among([step for step in self._earlier if step.term in test.walk()])
+            return Answer.YES if inserts and self._handles_duplicates() else Answer.SAME
+        if test.name == "==" and len(test.parts) == 2:
+            subject, value = sorted(test.parts, key=lambda part: constant_of(part) is not None)
+            return self._is_among(subject, (value,))
+        if "1" in self._trace.compared_with.get(test, ()) and has_word("state", test.name):  # 1 isn't just true
+            return self._is_among(test, (Term("number", "1"),))
+        if test.name == "in?" and test.arguments:
+            return self._is_among(test.receiver, test.arguments[0].parts or test.arguments)
+        if test.name in ("contains", "has") and is_named("collection", test.receiver.name) and test.receiver.arguments:
+            items = test.receiver.arguments  # `frozenset({...})`, `Set.of(...)`
+            return self._is_among(test.parts[-1], items[0].parts if items[0].kind == "collection" else items)
+        if test.kind == "index" or (test.name == "contains" and len(test.parts) == 2):
+            has_key = self._state.has(test.receiver, is_set(key_field(test.parts[1])))
+            return first_change([has_key, self._state.may_affect(test)])
+        return self._is_true(test)
 
-def _is_saved(change: Step, changes: Sequence[Step]) -> bool:
-    """Return whether a change is a call, or an assignment that a later call may save."""
-    if change.term.kind != "pair" or change.owner.kind == "name":  # such as `cache[key] = true`
-        return True
-    calls = (later for later in changes if later.order > change.order and later.term.kind == "call")
-    return any(change.owner.identity in {term.identity for term in call.term.walk()} for call in calls)
+    def _is_among(self, subject: Term, values: tuple[Term, ...]) -> Answer:
+        if subject.kind == "member" and is_named("same enum", subject.name):
+            subject = subject.receiver
+        if subject.kind in ("member", "name"):
+            return self._state.has(record_of(subject, self._trace), FieldValues(field_name(subject.name), values))
+        if is_keyed(subject):
+            return self._state.has(subject, FieldValues(key_field(subject.arguments[0]), values))
+        # A variable may be named after the column that it was read from.
+        columns = (field_name(name) for name, _ in self._trace.variables.get(subject, ()))
+        is_saved = any(self._state.has(NOTHING, FieldValues(name, values)) is not Answer.SAME for name in columns)
+        return Answer.UNKNOWN if is_saved else self._state.may_affect(subject)
 
+    def _is_true(self, test: Term) -> Answer:
+        query = self._query_behind(test)
+        was_false = self._trace.conditions.implies(self._failed.path, -self._trace.truth(test))
+        if is_claim(query) and (is_keyed(query) or not any(selected_by(query))):
+            return self._claims_again(query, was_false=was_false)
+        if has_verb("claims", query.name) and not is_state_value(query.name):
+            is_released = any(saved.value is NULL for saved in self._state.values[-1:])
+            return Answer.SAME if is_released else Answer.UNKNOWN
+        tables = (tables_of(insert.term, self._trace) for insert in self._inserts_among(self._earlier))
+        is_association = test.kind == "member" and tables_of(test, self._trace) in tables  # `order.payments`
+        if is_query(query) or is_association:
+            return self._state.finds(query)
+        if test.kind in ("member", "name") or (test.kind == "call" and not test.arguments):
+            return self._state.is_true(test, was_false=was_false)
+        return self._state.may_affect(test)
 
-def _may_decide(change: Step, test: Term) -> bool:
-    """Return whether a change may alter a test's result, as `bill.paid!` does for `bill.paid?`."""
-    if change.term in test.chain():  # a conditional update, whose count is tested
-        return has_verb("returns a flag", change.term.name)
-    owners = {term.identity for term in change.owner.chain()}
-    is_on_self = change.owner in (NOTHING, SELF)
-    if not is_on_self and owners.isdisjoint(term.identity for term in test.walk()):
+    def _query_behind(self, test: Term) -> Term:
+        """Return the call whose rows a test counts, or else the test."""
+        query = test
+        while query.receiver is not NOTHING and (query.name.isdecimal() or is_named("result", query.name)):
+            if query.arguments:
+                break
+            query = query.receiver
+        if has_verb("executes", query.name) and query.arguments and query.arguments[0].kind == "call":
+            return query.arguments[0]
+        # A cursor has the result of its last statement.
+        calls = (step.term for step in reversed(self._earlier) if step.term.place <= test.place)
+        return next((call for call in calls if is_sql(call) and call.receiver.identity == query.identity), query)
+
+    def _claims_again(self, claim: Term, *, was_false: bool) -> Answer:
+        """Return the next result of a call such as `SET NX`, which is the opposite while its marker lasts."""
+        own = next((saved for saved in self._state.values if saved.step.term is claim), None)
+        if own is None or self._state.has(claim, is_set(own.field)) is Answer.NO:
+            return Answer.SAME
+        may_expire = any(has_word("expiry", option.label) for option in claim.walk())
+        return ANSWERS[None if may_expire or own.value is UNKNOWN else was_false]
+
+    # Errors
+
+    def _raises(self, handler: Term) -> Answer:
+        tried = [step for step in self._trace.tried[handler] if step in self._earlier]
+        if has_word("not found", handler.name):
+            found = first_change(self._state.finds(step.term) for step in tried if has_verb("reads", step.term.name))
+            return _OPPOSITES.get(found, found)
+        is_named_so = has_word("duplicate key", handler.name) or is_named("duplicate key", handler.name)
+        is_for_duplicates = is_named_so if handler.name else self._handles_duplicates()
+        # A session only inserts its new rows when it is saved.
+        inserting = self._earlier if any(has_word("whole session", step.term.name) for step in tried) else tried
+        return Answer.YES if is_for_duplicates and self._inserts_among(inserting) else Answer.SAME
+
+    def _inserts_among(self, steps: Sequence[Step]) -> list[Step]:
+        """Return the steps whose new rows are still there."""
+        inserts = (saved.step for saved in self._state.values if saved.field == EXISTS and saved.step in steps)
+        return [step for step in inserts if self._state.has(step.term, is_set(EXISTS)) is not Answer.NO]
+
+    def _handles_duplicates(self) -> bool:
+        return any(has_word("duplicate key", term.name) for test in self._trace.tests for term in test.walk())
+
+    def _may_be_unique(self, insert: Step) -> bool:
+        """Return whether a file that names an insert's table declares one of its fields as unique."""
+        code = self._failed.tracer.code
+        fields = [plain(saved.field).removesuffix("id") for saved in self._state.values if saved.step is insert]
+        tables = () if has_part("claim", insert.term.name) else tables_of(insert.term, self._trace)
+        texts = (code.read(path) for path in sorted({*code.having("nique"), *code.having("OneToOne")}))
+        for text in texts:
+            if any(table in text.lower().replace("_", "") for table in tables):
+                constraints = [plain(line) for line in text.split("\n") if _UNIQUE.search(line)]
+                if any(field in constraint for constraint in constraints for field in fields if field):
+                    return True
         return False
-    changed = set(_words_of(change.term))
-    asked = set(_words_of(test))
-    is_state = any(has_word("state", word) for word in changed) and any(has_word("state", word) for word in asked)
-    same_arguments = {term.spelling for term in change.term.arguments} & {term.spelling for term in test.arguments}
-    return is_state or bool(same_arguments) or not (changed - {"id"}).isdisjoint(asked)
-
-
-def _words_of(term: Term) -> Iterator[str]:
-    """Yield the words of a call or a test and of its arguments, without those of its receiver."""
-    for inner in term.walk(lambda part: part.arguments if part.receiver is not NOTHING else part.parts):
-        if inner.kind in (*LITERALS, "member", "call"):
-            yield from words_in(inner.name)

@@ -2,15 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+import math
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import chain
 
 from archlint.knowledge.retries import RetryLibrary
-from archlint.records import dataclass
+from archlint.records import dataclass, replace
+from archlint.source_code.readers.quantities import quantity_of
+from archlint.source_code.retries.application import ApplicationCode
 from archlint.source_code.retries.attempts import AttemptTracer, class_names
+from archlint.source_code.retries.following import terms_of
 from archlint.source_code.retries.payments import is_one_of
 from archlint.source_code.tracing.calls import is_call_named
 from archlint.source_code.tracing.conditions import ALWAYS, NEVER, Condition
-from archlint.source_code.tracing.terms import NOTHING, SELF, CodeLine, Term
+from archlint.source_code.tracing.terms import LITERALS, NOTHING, SELF, CodeLine, Term
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,7 +35,9 @@ class RetryRule:
     """Repeats the code in `scope`, or else the whole trace.
 
     It does so after `errors` that leave that code and aren't `excluded`, and whenever `again` is true. If a call asks
-    for the retry, `order` is its step. `job` names the job that is retried.
+    for the retry, `order` is its step. `job` names the job that is retried, up to `retries` times and after `delay`
+    seconds each. None is the default of the technology `backoff_of`, or else of the library. It `is_doubtful` if an
+    option that may disable it can't be evaluated. With `again_raises`, asking for the retry throws an error.
     """
 
     place: CodeLine
@@ -41,9 +49,47 @@ class RetryRule:
     again: Condition = NEVER
     order: int | None = None
     job: str = ""
+    again_raises: bool = False
+    retries: float | None = None
+    delay: float | None = None
+    backoff_of: str = ""
+    is_doubtful: bool = False
 
     def covers(self, scopes: tuple[Term, ...]) -> bool:
         return self.scope is None or self.scope in scopes
+
+    def is_ended_by(self, call: Term) -> bool:
+        """Return whether a call gives the job up, as Laravel's `$this->fail()` does."""
+        # A BullMQ worker gets its job as the parameter of a callback.
+        is_on_job = call.receiver is SELF or call.receiver.name == "job" or call.receiver.parts == (NOTHING,)
+        return is_on_job and self.library is not None and call.name in self.library.ends
+
+    def limited_by(self, limits: Sequence[Term], *, counts_first: bool = False) -> Iterator[RetryRule]:
+        """Yield the rule with the first of these limits, if there is one, unless that leaves a single attempt."""
+        limit = limits[0] if limits else None
+        if limit is None or limit.name == "true":
+            yield self
+            return
+        # `setting or 3` has a default. In other choices, both values count.
+        is_choice = limit.kind == "choice" and all(part.kind in LITERALS for part in limit.parts)
+        counts = [self._retries_of(value, counts_first) for value in (limit.parts if is_choice else [limit])]
+        if any(count != 0 for count in counts):
+            yield replace(self, retries=counts[0], is_doubtful=self.is_doubtful or not all(counts))
+
+    def _retries_of(self, limit: Term, counts_first: bool) -> float | None:
+        """Return how many retries a limit allows, or None if that isn't known."""
+        if self.library and limit.name in self.library.unlimited:
+            return math.inf
+        quantity = quantity_of(limit)
+        count = quantity.value if quantity else count_of(limit)
+        if count is None:
+            return 0 if limit.kind == "constant" and limit.name != "true" else None
+        return max(count - counts_first, 0)
+
+    def delayed_by(self, delays: Sequence[Term], unit: float = 1) -> RetryRule:
+        """Return the rule with the first of these delays, if that is a known time."""
+        quantity = quantity_of(delays[0]) if delays else None
+        return replace(self, delay=quantity.value * unit) if quantity else self
 
 
 def class_filters(values: Iterable[Term]) -> tuple[ErrorFilter, ...]:
@@ -68,11 +114,41 @@ def count_of(value: Term) -> int | None:
     return int(value.name) if is_number else None
 
 
-def requested_retries(tracer: AttemptTracer, library: RetryLibrary, job: str) -> Iterator[RetryRule]:
-    """Yield a rule for each call by which a job asks to run again, such as `self.retry()`."""
+def limits_in(options: Sequence[str], arguments: Sequence[Term]) -> list[Term]:
+    """Return the values of these options, or else the arguments that may hold them unseen."""
+    literals = (argument.parts if argument.kind == "collection" else [argument] for argument in arguments)
+    items = chain.from_iterable(literals)
+    return values_of(options, arguments) or [item for item in items if item.kind not in ("pair", "callback", *LITERALS)]
+
+
+def limits_at_enqueues(job: str, library: RetryLibrary, code: ApplicationCode) -> Iterator[list[Term]]:
+    """Yield the retry limit of each place that enqueues a job. It is empty where the job's own applies."""
+    sites = list(_calls_on(job, library.enqueues_with, code))
+    yield from (limits_in(library.retries, site.arguments) for site in sites)
+    receiver = rf"(?:[^#\n]*?\b{re.escape(job)}\s*+\.|[ \t]*+(?:self\.(?:class\.)?)?)"
+    plain_call = re.compile(rf"(?m)^{receiver}(?:{'|'.join(library.enqueues)})\b")
+    is_scheduled = any(job in text for text in code.settings.values())
+    if not sites or is_scheduled or any(plain_call.search(code.read(path)) for path in code.having(job)):
+        yield []
+
+
+def _calls_on(job: str, methods: Sequence[str], code: ApplicationCode) -> Iterator[Term]:
+    """Yield the calls of these methods that name a job, or that its own class makes."""
+    for module in filter(None, map(code.module, code.having(job))):
+        users = (found for found in module.definitions if found.owner == job or found.mentions(job))
+        for user in (found for found in users if any(map(found.mentions, methods))):
+            for call in (term for term in terms_of(user, code) if term.name in methods):
+                # A function of the same file has no name in the trace.
+                is_own = call.receiver.kind == "function" or (user.owner == job and call.receiver in (NOTHING, SELF))
+                if is_own or job in (term.name for term in call.walk()):
+                    yield call
+
+
+def requested_retries(tracer: AttemptTracer, library: RetryLibrary, job: str) -> Iterator[tuple[RetryRule, Term]]:
+    """Yield each call by which a job asks to run again, such as `self.retry()`, after its rule."""
     for step in tracer.trace.steps:
         call = step.term
         is_on_job = call.receiver in (NOTHING, SELF) or call.receiver.kind in ("function", "input")
-        if call.name in library.again and is_on_job and 0 not in map(count_of, values_of(library.retries, [call])):
+        if call.name in library.again and is_on_job:
             reason = f"retried by `{call.name}()`"
-            yield RetryRule(call.place, reason, library, again=step.condition, order=step.order, job=job)
+            yield RetryRule(call.place, reason, library, again=step.condition, order=step.order, job=job), call

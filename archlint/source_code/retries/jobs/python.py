@@ -6,15 +6,17 @@ import re
 from collections.abc import Iterator, Sequence
 
 from archlint.knowledge.retries import RetryLibrary, retry_facts
+from archlint.records import replace
 from archlint.source_code.retries.application import CodeClass, class_of
-from archlint.source_code.retries.attempts import AttemptTracer
+from archlint.source_code.retries.attempts import AttemptTracer, class_names
 from archlint.source_code.retries.following import terms_of, value_of
 from archlint.source_code.retries.jobs.classes import inherited, job_class
 from archlint.source_code.retries.rules import (
     ALL_ERRORS,
     RetryRule,
     class_filters,
-    count_of,
+    limits_at_enqueues,
+    limits_in,
     requested_retries,
     values_of,
 )
@@ -36,8 +38,9 @@ def job_retries(write: Step, tracer: AttemptTracer) -> Iterator[RetryRule]:
         library = retry_facts().jobs[name]
         marks = (scope for scope in decorators if scope.name in library.marks and scope.place[1] in entry.lines)
         task = _Task(tracer, library, next(marks, NOTHING))
-        has_unknown_options = any(argument.kind == "spread" for argument in task.decorator.arguments)
-        if (task.decorator is not NOTHING or task.own_class) and not has_unknown_options:
+        if any(argument.kind == "spread" for argument in task.decorator.arguments):
+            yield replace(task.rule(task.decorator, "retried by its options"), is_doubtful=True)
+        elif task.decorator is not NOTHING or task.own_class:
             yield from rules_of(task)
 
 
@@ -95,13 +98,25 @@ class _Task:
 
 def _celery_retries(task: _Task) -> Iterator[RetryRule]:
     celery = task.library
-    limits = values_of(celery.retries, task.option(["retry_kwargs"])) or task.option(celery.retries)
-    if 0 not in map(count_of, limits):
-        if errors := task.option(celery.errors):
-            yield task.rule(errors[0], "retried by `autoretry_for`", errors)
-        yield from requested_retries(task.tracer, celery, task.name)
+    options = task.option(["retry_kwargs"])
+    limits = task.option(celery.retries)
+    delays = task.option(celery.delays)
+    if errors := task.option(celery.errors):
+        rule = task.rule(errors[0], "retried by `autoretry_for`", errors)
+        if errors[0].kind != "collection" and all(map(str.isupper, class_names(errors[0]))):  # a setting lists them
+            rule = replace(rule, errors=ALL_ERRORS, is_doubtful=True)
+        rule = rule.delayed_by(values_of(celery.delays, options) or delays)
+        yield from rule.limited_by(_without_null(limits_in(celery.retries, options)) or limits)
+    for rule, call in requested_retries(task.tracer, celery, task.name):
+        delayed = replace(rule, again_raises=True).delayed_by(values_of(celery.delays, [call]) or delays)
+        yield from delayed.limited_by(_without_null(values_of(celery.retries, [call])) or limits)
     if _enabled_by(task, "acks_late"):
         yield from _requeues(task)
+
+
+def _without_null(limits: Sequence[Term]) -> list[Term]:
+    """Return the limits that are passed to `retry()`, where None means the task's own limit."""
+    return [limit for limit in limits if limit.name != "null"]
 
 
 def _requeues(task: _Task) -> Iterator[RetryRule]:
@@ -110,8 +125,8 @@ def _requeues(task: _Task) -> Iterator[RetryRule]:
         error = throw.value
         flags = values_of(["requeue"], error.arguments) or error.arguments[1:]
         if error.name == "Reject" and any(flag.name == "true" for flag in flags):
-            reason = "requeued by `Reject`"
-            yield RetryRule(error.place, reason, task.library, again=throw.condition, order=throw.order, job=task.name)
+            rule = RetryRule(error.place, "requeued by `Reject`", task.library, job=task.name, again_raises=True)
+            yield replace(rule, again=throw.condition, order=throw.order)
     # Its process may die while it waits for the response.
     if flag := _enabled_by(task, "reject_on_worker_lost"):
         yield task.rule(flag, "requeued by `reject_on_worker_lost`")
@@ -126,12 +141,14 @@ def _enabled_by(task: _Task, name: str) -> Term | None:
 def _dramatiq_retries(task: _Task) -> Iterator[RetryRule]:
     dramatiq = task.library
     code = task.tracer.code
-    if task.option(dramatiq.vetoes):
+    is_off_by_default = any(_NO_RETRIES_OF_BROKER.search(code.read(path)) for path in code.having("Retries("))
+    if predicates := task.option(dramatiq.vetoes):
+        yield replace(task.rule(predicates[0], "retried by `retry_when`"), is_doubtful=True)
         return
-    if limits := task.option(dramatiq.retries):
-        if count_of(limits[0]) != 0:
-            yield task.rule(limits[0], "retried by `max_retries`")
-    elif dramatiq.by_default and not any(
-        _NO_RETRIES_OF_BROKER.search(code.read(path)) for path in code.having("Retries(")
-    ):
-        yield task.rule(task.decorator, "Dramatiq retries by default")
+    rule = task.rule(task.decorator, "Dramatiq retries by default").delayed_by(task.option(dramatiq.delays), 0.001)
+    for enqueued in limits_at_enqueues(task.name, dramatiq, code):
+        if limits := enqueued or task.option(dramatiq.retries):
+            limited = replace(task.rule(limits[0], "retried by `max_retries`"), delay=rule.delay)
+            yield from limited.limited_by(limits)
+        elif dramatiq.by_default and not is_off_by_default:
+            yield rule
