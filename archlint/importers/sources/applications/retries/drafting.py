@@ -138,9 +138,14 @@ class RetriedWriteDrafter:
         """Draft the retried writes of all workloads that were added."""
         for code, workloads in self._workloads.items():
             # A write that both a job and a loop repeat is drafted for the job.
-            for write in sorted(_find_writes(code, workloads), key=lambda write: not write.queue):
-                if write.place not in self._drafted:
-                    self._drafted.add(write.place)
+            for write in sorted(_find_writes(code, workloads), key=lambda write: (bool(write.doubt), not write.queue)):
+                if write.place in self._drafted:
+                    continue
+                self._drafted.add(write.place)
+                if write.doubt:
+                    message = f"a retry of `{write.unit}` may duplicate this write, but archlint can't evaluate that"
+                    self._draft.note(message, origin_of_line(code, write.place), kind="doubtful-write")
+                else:
                     self._state_write(write, max(workloads, key=lambda workload: self._fit(workload, write)), code)
 
     def _fit(self, workload: _Workload, write: RetriedWrite) -> tuple[bool, ...]:
@@ -227,7 +232,7 @@ def _find_writes(code: Code, workloads: Sequence[_Workload]) -> Sequence[Retried
     found = retried_writes(parsed_code(code, [workload.command for workload in workloads]))
     for path, line in found.unfollowed:
         debug("not followed for retried writes: %s:%d", path, line + 1)
-    return found.writes
+    return (*found.writes, *found.doubtful)
 
 
 def _holder_of(write: RetriedWrite, component: Component, retried_at: Origin) -> Statement:

@@ -188,6 +188,12 @@ def test_a_payment_is_drafted_only_where_a_retry_repeats_it(searched, case):
     assert [(call["to"], call["access"]) for call in calls] == [("stripe", "write")] * (case in REPEATED)
 
 
+def test_a_payment_whose_retries_are_unknown_is_named_but_not_drafted(searched):
+    imported = searched(task(options="autoretry_for=(Exception,), max_retries=settings.RETRIES"))
+    assert "operations" not in imported.finished.data["services"]["worker"]
+    assert [remark.origin.place.line for remark in imported.remarks if remark.kind == "doubtful-write"] == [4]
+
+
 def duplicates(manifest=""):
     Path("archlint.yaml").write_text(LIVE + manifest)
     report = run(Request(paths=("archlint.yaml",), today=datetime.date(2026, 12, 24)))
