@@ -7,6 +7,8 @@ import re
 from archlint.source_code.settings.expressions import Evaluated, Evaluator
 from archlint.source_code.syntax.nodes import EMPTY, SyntaxNode
 
+_MAX_SEARCHED = 5000
+
 
 class Script(Evaluator):
     def run(self, *statements: SyntaxNode, is_certain: bool = True) -> None:
@@ -16,7 +18,7 @@ class Script(Evaluator):
             if statement.kind in ("assign", "declare"):
                 self._run_assignment(statement, is_certain=is_certain)
             elif statement.kind == "if":
-                self._run_branches(*parts, is_certain=is_certain)
+                self._run_branches(statement, is_certain=is_certain)
             elif statement.kind in ("block", "opaque", "switch", "with"):
                 self.run(*parts, is_certain=is_certain)
             elif statement.kind == "try":
@@ -36,12 +38,14 @@ class Script(Evaluator):
         if target.kind == "name":
             self.names[target.name] = evaluated
 
-    def _run_branches(self, condition: SyntaxNode, *branches: SyntaxNode, is_certain: bool) -> None:
-        holds = self.of(condition).truth
-        if holds is None:
-            self.run(*branches, is_certain=False)
-        else:
-            self.run(branches[0 if holds else 1], is_certain=is_certain)
+    def _run_branches(self, branch: SyntaxNode, *, is_certain: bool) -> None:
+        while branch.kind == "if":  # a long chain of `elif` is too deep for a recursion
+            condition, then, otherwise = branch.children
+            holds = self.of(condition).truth
+            is_certain = is_certain and holds is not None
+            self.run(EMPTY if holds is False else then, is_certain=is_certain)
+            branch = EMPTY if holds else otherwise
+        self.run(branch, is_certain=is_certain)
 
     def _run_assignment(self, statement: SyntaxNode, *, is_certain: bool) -> None:
         target, value = statement.children
@@ -49,6 +53,7 @@ class Script(Evaluator):
             return
         if value.kind == "assign":  # `a = b = 5`
             self.run(value, is_certain=is_certain)
+        while value.kind == "assign":
             value = value.children[1]
         if statement.name:  # `+=` or `||=`
             value = SyntaxNode("operation", statement.name, (target, value))
@@ -61,4 +66,5 @@ class Script(Evaluator):
 
 
 def _may_assign(unparsed: SyntaxNode, word: SyntaxNode) -> bool:
-    return word is unparsed.children[0] or re.search(f"{word.name}=(?!=)", unparsed.name) is not None
+    is_long = len(unparsed.name) > _MAX_SEARCHED
+    return is_long or word is unparsed.children[0] or re.search(f"{word.name}=(?!=)", unparsed.name) is not None

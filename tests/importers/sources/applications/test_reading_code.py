@@ -145,6 +145,7 @@ HIKARI = "class A { void f() { c.setMaximumPoolSize(%s); } }"
         ("sqlalchemy", "a.py", "def f():\n    x = (a.\n b)\n    " + ENGINE % "\n# was 3\n7", "7"),
         ("sqlalchemy", "a.py", "N, M = 5, 6\nN, M = M, N\n" + ENGINE % "M", "5"),
         ("sqlalchemy", "a.py", "N = 5\nN, M = sizes()\n" + ENGINE % "N", None),
+        ("sqlalchemy", "a.py", "A = B = C = 5\nif a: pass\n" + "elif a: pass\n" * 600 + ENGINE % "A", "5"),
         ("net-http", "a.rb", "http.read_timeout = 5 if slow?", None),
         ("ecto", "config/runtime.exs", "config :a,\n  pool_size: 5 # pool_size: 9", "5"),
         ("puma", "config/puma.rb", "n = ENV['OTHER']\nn ||= 3\nworkers(\n  n\n)", "3"),
