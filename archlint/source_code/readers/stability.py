@@ -77,9 +77,9 @@ def renewed_terms(value: Term, retry: Term | None, counters: Sequence[str], trac
 
 def is_id_of_new_row(term: Term, retry: Term | None, trace: CodeTrace) -> bool:
     """Return whether a term is the ID that a database gives a row, which each attempt of the retry inserts."""
-    if term.kind != "member" or not is_named("row id", property_name(term.name)):
+    if term.kind != "member" or not any(is_named("row id", name) for name in (term.name, property_name(term.name))):
         return False
-    row = term.receiver.receiver if term.receiver.name == "0" else term.receiver
+    row = next((part for part in term.receiver.chain() if part.name not in ("0", "returning")), term.receiver)
     calls = (step.term for step in trace.steps if step.term is row or (row.kind == "new" and row in step.term.parts))
     insert = next((call for call in calls if is_insert(call) and not has_word("alternative", call.name)), None)
     if insert is None or not (retry is None or (retry in insert.scopes and retry in row.scopes)):

@@ -104,9 +104,9 @@ def _is_class_of(provider: str, resource: Term, call: Term, code: ApplicationCod
     if not _imports_all_classes(provider, code.read(call.place[0])):
         return False
     classes = [name for name in _names_of(resource, code) if re.match("[A-Z][a-z]", name)]
-    return bool(classes) and not any(
-        code.having(f"class {name} ") or code.having(f"class {name}\n") for name in classes
-    )
+    declarations = (f"{keyword} {name}{end}" for name in classes for keyword in ("class", "interface") for end in " \n")
+    is_own = any(has_word("data access", name) for name in classes) or any(map(code.having, declarations))
+    return bool(classes) and not is_own
 
 
 @lru_cache(_REMEMBERED_FILES)

@@ -22,6 +22,7 @@ from archlint.source_code.retries.records import (
     is_sql,
     is_state_value,
     key_field,
+    needs_row,
     record_of,
     selected_by,
     tables_of,
@@ -97,6 +98,7 @@ class NextAttempt:
                 yield self._state.may_affect(record)
             elif is_looked_up(record):  # without a row it raises, or returns a null that does
                 yield self._state.finds(record)
+        yield from (self._state.finds(step.term) for step in self._earlier if needs_row(step.term))
         line_at = self._failed.tracer.code.line_at
         assertions = [step for step in self._earlier if step.is_statement and has_verb("asserts", step.term.name)]
         assertions += (step for step in self._trace.comparisons if line_at(step.term.place).split()[:1] == ["assert"])

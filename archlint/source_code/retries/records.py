@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
+from itertools import dropwhile
 
 from archlint.records import NamedTuple
 from archlint.source_code.budget import trace_cache
@@ -74,8 +75,14 @@ def constant_of(value: Term) -> Term | None:
 
 
 def receivers_of(term: Term) -> Iterator[Term]:
-    """Yield a term and what it comes from: its receivers, and the collection that it is an item of."""
-    return term.walk(lambda inner: inner.parts[:2] if inner.kind in ("item", "choice") else [inner.receiver])
+    """Yield a term and what it comes from: its receivers, the collection that it is an item of, or its query."""
+    return term.walk(_sources_of)
+
+
+def _sources_of(term: Term) -> Sequence[Term]:
+    if has_verb("executes", term.name) and term.arguments and term.arguments[0].kind == "call":
+        return term.arguments[:1]
+    return term.parts[:2] if term.kind in ("item", "choice") else [term.receiver]
 
 
 def record_of(member: Term, trace: CodeTrace) -> Term:
@@ -180,8 +187,13 @@ def is_query(call: Term) -> bool:
 def is_looked_up(record: Term) -> bool:
     """Return whether a record comes from a query that has nothing to return if no row matches."""
     calls = [term.name for term in receivers_of(record) if term.kind == "call" and not is_keyed(term)]
-    is_found = any(has_verb("selects", name) for name in calls) and not is_named("filter", record.name)
-    return is_found and not any(has_word("new row", name) for name in calls)
+    query = list(dropwhile(lambda name: not has_verb("selects", name), reversed(calls)))  # without what connects
+    return bool(query) and not is_named("filter", record.name) and not any(has_word("new row", name) for name in query)
+
+
+def needs_row(call: Term) -> bool:
+    """Return whether an update raises if it selects no row. Only Prisma's does, with one argument for everything."""
+    return call.name == "update" and len(call.arguments) == 1 and _selection_of(call) is not NOTHING
 
 
 def is_keyed(call: Term) -> bool:

@@ -113,7 +113,8 @@ class SavedState:
 
     def _answer(self, saved: SavedValue, record: Term, asked: FieldValues) -> Answer:
         if saved.field == ANY_STATE:
-            return Answer.UNKNOWN if may_be_marker(asked.field) and asked.field != EXISTS else Answer.SAME
+            is_enum = any(value.kind in ("text", "member", "name") and constant_of(value) for value in asked.values)
+            return Answer.UNKNOWN if is_enum or (may_be_marker(asked.field) and asked.field != EXISTS) else Answer.SAME
         if not _is_same_field(saved.field, asked.field):
             return Answer.SAME
         # An object that is loaded before the retry doesn't see an update of its row, unless it is reloaded.

@@ -105,8 +105,10 @@ class FailedAttempt:
     def _rolls_back(self, transaction: Term, change: Step) -> bool:
         """Return whether a transaction that the error ends certainly takes a change with it."""
         if transaction.name == "Transactional":  # by default, Spring commits after a checked exception
-            has_rule = any(has_word("rollback", argument.label) for argument in transaction.arguments)
-            return has_rule or not any(is_named("checked error", name) for name in self.failure.names)
+            rules = [argument.label for argument in transaction.arguments if has_word("rollback", argument.label)]
+            if rules:
+                return all(rule.startswith("rollback") for rule in rules)  # and not `noRollbackFor`
+            return not any(is_named("checked error", name) for name in self.failure.names)
         # With `$transaction(async (tx) => ...)`, only what uses `tx` is a part of it.
         trace = self.tracer.trace
         handles = {term for term in trace.variables if term.kind == "item" and term.scopes[-1] is transaction}

@@ -448,8 +448,8 @@ class Lowering:
         parts = self.parts(raw)
         body = parts.pop() if parts and self.role(parts[-1]) == "block" else None
         filters = [self.lower(part) for part in parts if self.role(part) == "filter"]
-        # Types start with a capital, unlike the variable, whose name doesn't matter.
-        types = re.findall(r"\b[A-Z0-9]\w*", " ".join(map(text_of, parts)))
+        # Types start with a capital, unlike the variable, whose name doesn't matter. PHP's namespaces are no types.
+        types = re.findall(r"\b[A-Z0-9]\w*+(?!\\)", " ".join(map(text_of, parts)))
         return _node("catch", raw, [self.lower(body), *filters], " ".join(types))
 
     def _lower_rescued(self, raw: Node) -> SyntaxNode:

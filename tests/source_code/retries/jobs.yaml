@@ -1398,3 +1398,87 @@
     func Enq(c *asynq.Client) { c.Enqueue(asynq.NewTask(TypePay, nil)) }
     func Mail(c *asynq.Client) { c.Enqueue(asynq.NewTask(TypeMail, nil), asynq.MaxRetry(0)) }
   body: PAY
+
+# Lookups and errors in other spellings
+- id: celery-executed-select-raises
+  verdict: safe
+  load: order = session.execute(select(Order).where(Order.id == order_id, Order.stage == "approved")).scalar_one()
+  body: |-
+    order.stage = "wiring"
+    session.commit()
+    PAY
+- id: celery-executed-select-of-another-field
+  verdict: block
+  load: order = session.execute(select(Order).where(Order.id == order_id, Order.kind == "gift")).scalar_one()
+  body: |-
+    order.stage = "wiring"
+    session.commit()
+    PAY
+- id: polly-lookup-on-a-new-context
+  verdict: safe
+  load: var db = await factory.CreateDbContextAsync();
+  body: |-
+    var order = await db.Orders.SingleAsync(x => x.Id == id && x.Step == Step.Granted);
+    order.Step = Step.Funding;
+    await db.SaveChangesAsync();
+    PAY
+- id: polly-update-by-a-callback
+  verdict: review
+  body: |-
+    var rows = await db.Orders.Where(x => x.Step == Step.Granted).ExecuteUpdateAsync(u => u.SetProperty(x => x.Step, Step.Funding));
+    if (rows == 0) return;
+    PAY
+- id: bullmq-update-that-needs-its-row
+  verdict: safe
+  body: |-
+    await prisma.order.update({ where: { id: order.id, state: "EARNED" }, data: { state: "ISSUING" } });
+    PAY
+- id: bullmq-update-by-id-alone
+  verdict: block
+  body: |-
+    await prisma.order.update({ where: { id: order.id }, data: { state: "ISSUING" } });
+    PAY
+- id: spring-error-without-a-rollback
+  verdict: review
+  options: "@Retryable @Transactional(noRollbackFor = StripeException.class)"
+  body: |-
+    if (order.getPhase() != Phase.ACCEPTED) return;
+    order.setPhase(Phase.SENDING);
+    orders.saveAndFlush(order);
+    PAY
+- id: spring-unique-insert-beside-a-wildcard-import
+  verdict: safe
+  files:
+    Fees.java: |-
+      import com.stripe.model.*;
+      class Fees {
+        private SettlementRepository settlements;
+        @Retryable public void collect(Order order) throws Exception {
+      <body>
+        }
+      }
+  body: |-
+    try {
+      settlements.saveAndFlush(new Settlement(order.getId()));
+    } catch (DataIntegrityViolationException duplicate) {
+      return;
+    }
+    PAY
+- id: laravel-qualified-error-ends-the-job
+  verdict: block
+  body: |-
+    try {
+      PAY
+    } catch (\Stripe\Exception\CardException $e) {
+      $this->fail($e);
+    }
+- id: laravel-key-of-a-new-row
+  verdict: block
+  body: |-
+    $payment = $order->payments()->create(['cents' => 5]);
+    \Stripe\Charge::create(['amount' => 5], ['idempotency_key' => 'pay-'.$payment->getKey()]);
+- id: bullmq-returned-id-of-a-new-row
+  verdict: block
+  body: |-
+    const [entry] = await knex("ledger").insert({ cents: 5 }).returning("id");
+    await stripe.charges.create({ amount: 5 }, { idempotencyKey: `ledger-${entry.id}` });
