@@ -99,6 +99,12 @@ class AttemptTracer(Tracer):
         del self.trace.steps[steps:]
         del self.throws[throws:]
 
+    def _value_of(self, definitions: Sequence[CodeDefinition], receiver: Term, node: SyntaxNode) -> Term | None:
+        # A loaded record has its own values. Its model only declares their columns and defaults.
+        is_field = not definitions[-1].is_function and not definitions[-1].name.isupper()
+        is_loaded = receiver.kind in ("call", "item", "input")
+        return None if is_field and is_loaded else super()._value_of(definitions, receiver, node)
+
     def _visit_unparsed(self, node: SyntaxNode) -> Term:
         # A finding blocks, so the statement must be unable to add a key, save a marker or end the retry.
         if any(word.name in _JUMPS or word.name in self.frame.variables for word in node.children):

@@ -199,8 +199,8 @@ def _terms_of_precautions(write: TracedWrite, tracer: AttemptTracer) -> Iterator
             yield from term.walk()
     for test in tracer.trace.tests_in(write.step.condition):
         yield from test.chain()
-    earlier = (step.term for step in tracer.trace.steps[: write.step.order] if step.is_statement)
-    yield from (call for call in earlier if has_verb("changes a state", call.name) or call.name.endswith("!"))
+    calls = (step.term for step in tracer.trace.steps if step.is_statement)  # a handler may reset a marker
+    yield from (call for call in calls if has_verb("changes a state", call.name) or call.name.endswith("!"))
 
 
 def _rules_around(write: TracedWrite, tracer: AttemptTracer) -> Iterator[RetryRule]:

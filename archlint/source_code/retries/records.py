@@ -140,6 +140,8 @@ def _changes_of(step: Step) -> Iterator[FieldValues]:
         yield FieldValues(field_name(key.name) if key.kind == "text" else key_field(key), (value,))
     elif statement := _statement_of(call):
         yield from _saved_by_sql(call, statement[1].lower())
+    elif has_verb("unsets", name) and not has_verb("deletes", name) and not arguments and is_looked_up(call.receiver):
+        yield FieldValues(ANY_STATE, (UNKNOWN,))  # `order.release!`
     elif has_verb("unsets", name) or has_verb("deletes", name) or plain(name) == "unlock":
         # `options.delete(:name)` only removes an entry.
         is_whole_row = (

@@ -139,7 +139,10 @@ class SavedState:
             return Answer.YES
         if asked < saved or saved < asked:
             return Answer.UNKNOWN
-        enums = [text for text in map(code.read, code.having("enum")) if all(word in text for word in saved)]
+        # A model may have several enums, each in its own statement.
+        statements = (found.text for found in code.definitions_with("enum") if not found.is_function)
+        texts = (*statements, *map(code.read, code.having("enum")))
+        enums = [text for text in texts if all(word in text for word in saved)][:1]
         if enums and not any(word in text.lower() for word in asked for text in enums):
             return Answer.SAME  # it is no value of that enum
         # Rails defines a predicate for each value of an enum. Elsewhere it may be a flag, which stays true.

@@ -174,6 +174,13 @@ class Lowering:
         receiver = self.lower(owner[0]) if owner else _node("name", raw, name="self")
         return SyntaxNode("member", last_name(member), (receiver,), member.start_point[0], raw.start_byte)
 
+    def _lower_dotted(self, raw: Node) -> SyntaxNode:
+        """Lower `State.PAID` in a pattern of Python."""
+        node, *members = self._children(raw)
+        for member in members:
+            node = _node("member", raw, [node], member.name)
+        return node
+
     def _lower_optional(self, raw: Node) -> SyntaxNode:
         """Lower C#'s `a?.b()`, whose grammar separates the receiver from the chain."""
         receiver, *_, chain = self._children(raw)

@@ -1482,3 +1482,56 @@
   body: |-
     const [entry] = await knex("ledger").insert({ cents: 5 }).returning("id");
     await stripe.charges.create({ amount: 5 }, { idempotencyKey: `ledger-${entry.id}` });
+
+# What a model declares
+- id: celery-declared-columns
+  verdict: block
+  model: &columns |-
+    class Status(models.TextChoices):
+        NEW = "new"
+        BUSY = "busy"
+        PAID = "paid"
+    class Order(models.Model):
+        status = models.CharField(choices=Status.choices)
+        cents = models.IntegerField()
+  body: |-
+    match order.status:
+        case Status.PAID:
+            return
+    order.status = Status.BUSY
+    order.save()
+    PAY
+- id: celery-declared-columns-and-a-marker
+  verdict: safe
+  model: *columns
+  body: |-
+    match order.status:
+        case Status.PAID | Status.BUSY:
+            return
+    order.status = Status.BUSY
+    order.save()
+    PAY
+- id: sidekiq-guard-on-another-enum
+  verdict: block
+  model: &enums |-
+    class Order < ApplicationRecord
+      enum :status, { due: 0, wiring: 1 }
+      enum :review, { unreviewed: 0, cleared: 1 }
+      def release! = update!(status: :due)
+    end
+  body: |-
+    return unless order.cleared?
+    order.wiring!
+    PAY
+- id: sidekiq-reset-by-a-method-of-the-model
+  verdict: block
+  model: *enums
+  body: |-
+    return unless order.due?
+    order.wiring!
+    begin
+      PAY
+    rescue Stripe::StripeError
+      order.release!
+      raise
+    end
