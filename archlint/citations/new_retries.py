@@ -41,11 +41,14 @@ def added_retried_writes(
     unknown = {path for path, _ in base.unfollowed} - {path for path, _ in head.unfollowed}
     added = [_located(write, after) for write in found if unknown.isdisjoint(write.files)]
     removed = [_located(write, before) for write in (*base.writes, *base.doubtful)]
-    # A doubt that becomes certain is a new risk.
-    certain = [[located for located in side if not located.write.doubt] for side in (added, removed)]
     keys = _keys(before, after)
     doubtful = (located for located in unpaired(added, removed, keys) if located.write.doubt)
-    return [*unpaired(certain[0], certain[1], keys), *doubtful]
+    # A doubt that becomes certain is a new risk.
+    return [*unpaired(_certain(added), _certain(removed), keys), *doubtful]
+
+
+def _certain(writes: Sequence[LocatedWrite]) -> list[LocatedWrite]:
+    return [located for located in writes if not located.write.doubt]
 
 
 def _located(write: RetriedWrite, files: Snapshot) -> LocatedWrite:

@@ -168,10 +168,8 @@ def refunds_everything(write: Step, provider: PaymentProvider, payment: PaymentM
         return False
     amounts = _values_named("amount", write, trace) or write.term.arguments[payment.position :][:1]
     amount = amounts[0] if len(amounts) == 1 else NOTHING
-    if amount.kind == "operation" and is_one_of(
-        amount.parts[-1].name, provider.lookups
-    ):  # less what is already refunded
-        amount = amount.parts[0]
+    if amount.kind == "operation" and is_one_of(amount.parts[-1].name, provider.lookups):
+        amount = amount.parts[0]  # less what is already refunded
     if amount.kind != "member" or not is_one_of(amount.name, provider.full_amounts):
         return False
     charge = amount.receiver

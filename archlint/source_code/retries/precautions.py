@@ -14,6 +14,7 @@ from archlint.source_code.retries.records import (
     UNKNOWN,
     FieldValues,
     constant_of,
+    executed_query,
     field_name,
     is_keyed,
     is_looked_up,
@@ -163,8 +164,8 @@ class NextAttempt:
             if query.arguments:
                 break
             query = query.receiver
-        if has_verb("executes", query.name) and query.arguments and query.arguments[0].kind == "call":
-            return query.arguments[0]
+        if executed := executed_query(query):
+            return executed
         # A cursor has the result of its last statement.
         calls = (step.term for step in reversed(self._earlier) if step.term.place <= test.place)
         return next((call for call in calls if is_sql(call) and call.receiver.identity == query.identity), query)

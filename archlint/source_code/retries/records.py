@@ -64,7 +64,7 @@ def is_state_value(name: str) -> bool:
 
 def constant_of(value: Term) -> Term | None:
     """Return the literal or the member of an enum that a value is, or None."""
-    if value.kind == "member" and plain(value.name) in ("value", "name") and value.name[1:].islower():
+    if value.kind == "member" and is_named("same enum", value.name) and value.name[1:].islower():
         return constant_of(value.receiver)
     if value.kind == "collection" and value.parts and SETUP in value.scopes:  # Django's choices have a label too
         return constant_of(value.parts[0])
@@ -80,9 +80,15 @@ def receivers_of(term: Term) -> Iterator[Term]:
 
 
 def _sources_of(term: Term) -> Sequence[Term]:
-    if has_verb("executes", term.name) and term.arguments and term.arguments[0].kind == "call":
-        return term.arguments[:1]
+    if query := executed_query(term):
+        return [query]
     return term.parts[:2] if term.kind in ("item", "choice") else [term.receiver]
+
+
+def executed_query(call: Term) -> Term | None:
+    """Return the query in a call such as `session.execute(select(...))`, or None."""
+    has_query = has_verb("executes", call.name) and call.arguments and call.arguments[0].kind == "call"
+    return call.arguments[0] if has_query else None
 
 
 def record_of(member: Term, trace: CodeTrace) -> Term:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from enum import Enum, auto
+from itertools import chain
 
 from archlint.source_code.readers.markers import is_insert
 from archlint.source_code.readers.stability import changing_terms
@@ -141,9 +142,9 @@ class SavedState:
             return Answer.UNKNOWN
         # A model may have several enums, each in its own statement.
         statements = (found.text for found in code.definitions_with("enum") if not found.is_function)
-        texts = (*statements, *map(code.read, code.having("enum")))
-        enums = [text for text in texts if all(word in text for word in saved)][:1]
-        if enums and not any(word in text.lower() for word in asked for text in enums):
+        texts = chain(statements, map(code.read, code.having("enum")))
+        enum = next((text.lower() for text in texts if all(word in text for word in saved)), None)
+        if enum is not None and not any(word in enum for word in asked):
             return Answer.SAME  # it is no value of that enum
         # Rails defines a predicate for each value of an enum. Elsewhere it may be a flag, which stays true.
         return Answer.NO if was_false or predicate.endswith("?") else Answer.UNKNOWN

@@ -57,12 +57,20 @@ class Script(Evaluator):
             value = value.children[1]
         if statement.name:  # `+=` or `||=`
             value = SyntaxNode("operation", statement.name, (target, value))
-        is_unpacked = target.kind == "collection"  # `a, b = 1, 2`
-        has_values = value.kind == "collection" and len(value.children) == len(target.children)
-        values = value.children if has_values else [EMPTY] * len(target.children)
-        pairs = zip(target.children, values, strict=True) if is_unpacked else [(target, value)]
-        for name, evaluated in [(name, self.at_place(node if is_certain else EMPTY, name)) for name, node in pairs]:
+        # All values are evaluated before any is assigned, as in `a, b = b, a`.
+        pairs = _unpacked(target, value if is_certain else EMPTY)
+        results = [(name, self.at_place(node, name)) for name, node in pairs]
+        for name, evaluated in results:
             self.assign(name, evaluated)
+
+
+def _unpacked(target: SyntaxNode, value: SyntaxNode) -> list[tuple[SyntaxNode, SyntaxNode]]:
+    """Return each target of an assignment with its value, which is EMPTY if it isn't written out."""
+    if target.kind != "collection":
+        return [(target, value)]
+    if value.kind == "collection" and len(value.children) == len(target.children):
+        return list(zip(target.children, value.children, strict=True))
+    return [(name, EMPTY) for name in target.children]
 
 
 def _may_assign(unparsed: SyntaxNode, word: SyntaxNode) -> bool:

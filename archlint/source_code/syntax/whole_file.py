@@ -16,7 +16,8 @@ from archlint.source_code.syntax.tokens import is_docstring
 
 _WIDE_CHARACTER = re.compile(r"[^\0-\x7f]")
 _LONE_RETURN = re.compile(r"\r(?!\n)")
-_WITH_STATEMENTS = frozenset({"block", "class", "function", "if", "try", "catch", "with", "each", "loop"})
+_OUTLAST_ERRORS = frozenset({"block", "class", "function", "if", "try", "catch", "with", "each", "loop"})
+"""The roles whose other statements can still be read if they have a syntax error of their own."""
 
 
 class FileTree:
@@ -58,7 +59,7 @@ class _FileLowering(Lowering):
 
     def is_rejected(self, raw: Node) -> bool:
         has_own_error = raw.has_error and any(child.is_error or child.is_missing for child in raw.children)
-        return raw.is_error or (has_own_error and self.role(raw) not in _WITH_STATEMENTS)
+        return raw.is_error or (has_own_error and self.role(raw) not in _OUTLAST_ERRORS)
 
     def lower(self, raw: Node | None) -> SyntaxNode:
         if raw is None:

@@ -68,10 +68,10 @@ def _clients_in_code(use: LibraryUse) -> Iterator[LibraryUse]:
         return
     for text in code.having(use.library.used):
         word = next(word for word in use.library.used if word in text.code)
+        defaults = text.mentions("ConfigureHttpClientDefaults")
         for match in list(re.finditer(re.escape(word), text.code))[:_MAX_CLIENTS]:
             client = replace(use, origin=text.origin(match.start(), match.start() + len(word.rstrip("({"))))
             # In .NET, a handler inside `ConfigureHttpClientDefaults` applies to every client.
-            defaults = text.mentions("ConfigureHttpClientDefaults")
             is_for_all = any(match.start() in range(*call.span) for call in defaults)
             places = _clients_of_dotnet(code) if is_for_all else [(text, match.start())]
             for client_text, offset in places:

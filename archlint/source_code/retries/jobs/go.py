@@ -42,9 +42,10 @@ def _limits_of(handler: CodeDefinition, code: ApplicationCode) -> Iterator[list[
     limits = []
     for builder in builders:
         users = [found for found in code.definitions_with(f"{builder.name}(") if "Enqueue" in found.text]
-        for user in users or [builder]:
+        own_terms = terms_of(builder, code)
+        for enqueuing in [terms_of(user, code) for user in users] or [[]]:
             # An option of `Enqueue` overrides that of `NewTask`.
-            terms = [*terms_of(builder, code), *terms_of(user, code)]
+            terms = [*own_terms, *enqueuing]
             limits.append([term.arguments[0] for term in terms if term.name == "MaxRetry" and term.arguments][-1:])
     if kinds or len(builders) == 1 or all(limit and count_of(limit[0]) == 0 for limit in limits):
         yield from limits

@@ -141,10 +141,10 @@ def _enabled_by(task: _Task, name: str) -> Term | None:
 def _dramatiq_retries(task: _Task) -> Iterator[RetryRule]:
     dramatiq = task.library
     code = task.tracer.code
-    is_off_by_default = any(_NO_RETRIES_OF_BROKER.search(code.read(path)) for path in code.having("Retries("))
     if predicates := task.option(dramatiq.vetoes):
         yield replace(task.rule(predicates[0], "retried by `retry_when`"), is_doubtful=True)
         return
+    is_off_by_default = any(_NO_RETRIES_OF_BROKER.search(code.read(path)) for path in code.having("Retries("))
     rule = task.rule(task.decorator, "Dramatiq retries by default").delayed_by(task.option(dramatiq.delays), 0.001)
     for enqueued in limits_at_enqueues(task.name, dramatiq, code):
         if limits := enqueued or task.option(dramatiq.retries):

@@ -187,13 +187,15 @@ def _value_near_constructors(use: LibraryUse, key: str) -> Value | None:
 def _value_in_arguments(use: LibraryUse, key: str, text: Text, call: Mention) -> Value | None:
     """Return a key's value in a constructor's arguments, or in the options object that they name, or None."""
     value = common_value(_value_of(use, text, key, mention) for mention in text.mentions(key, call.span))
+    if value is not None:
+        return value
     start, end = call.span
     start += text.code.startswith(("(", "{"), start)
     is_spread = any(node.kind == "spread" for argument in call.values for node in argument.walk())
     is_variable = bool(call.values) and not _LITERAL.search(text.code, call.span[0], end)
     passes_only_client = use.library.calls == "named" and call.form is Form.CALLED and len(call.values) == 1
-    if value is not None or not (is_spread or (is_variable and not passes_only_client)):  # axiosRetry(client)
-        return value
+    if not is_spread and (not is_variable or passes_only_client):  # axiosRetry(client)
+        return None
     variables = text.mentions(call.values[0].name) if [node.kind for node in call.values] == ["name"] else ()
     options = next((mention for mention in variables if mention.form is Form.ASSIGNED and _is_object(mention)), None)
     return _value_in_arguments(use, key, text, options) if options else Value(UNKNOWN_TEXT, text.origin(start))
