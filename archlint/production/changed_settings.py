@@ -8,7 +8,7 @@ from functools import cache, cached_property
 
 from archlint.knowledge.parsing import rows_of
 from archlint.production.changes import Revisions
-from archlint.production.embedded_settings import settings_in
+from archlint.production.embedded_settings import embedded_edits
 from archlint.production.identity import Address
 from archlint.production.inputs import Inputs
 from archlint.production.model import Production
@@ -16,11 +16,11 @@ from archlint.production.objects import Object
 from archlint.production.parts import Origin, Part
 from archlint.production.resources import Resource
 from archlint.production.safeguards import path_of, type_of
+from archlint.production.value_edits import ValueEdit, edits_below
 from archlint.production.values import Link, plain
 from archlint.records import dataclass, field
 
 _Thing = Object | Resource | Inputs
-_MAX_DEPTH = 40
 _CHANGES_WITH_EACH_RELEASE = re.compile(r"[._](image|tag|version|checksum\w*|chart)$")
 """These change with every release."""
 _HEALTH_CHECK_FIELD = "health_check"
@@ -69,17 +69,20 @@ class ChangedSettings:
             assert thing is not None
             changed_text = f"{_text_of(before)} {_text_of(after)}"
             if thing.address == address:
-                yield from _differences(_settings_of(before), _settings_of(after))
+                yield from _edited_settings(before, after)
             elif thing.address in self._independent:
                 continue
             elif _mentions(changed_text, component_names) or _mentions(component_text, _names_of(thing)):
                 # Prefix its settings with its type and name, which show its purpose, as in a CronJob named "backup".
                 prefix = type_of(thing.address), thing.address.name
-                yield from _differences(_settings_of(before, prefix), _settings_of(after, prefix))
+                yield from _edited_settings(before, after, prefix)
 
     def of_environment(self, old_name: str, name: str) -> list[Setting]:
         """Return the changed variables of a drafted component, whichever file they come from."""
-        return _differences(_variables(self._revisions.before, old_name), _variables(self._revisions.after, name))
+        old = _variables(self._revisions.before, old_name)
+        new = _variables(self._revisions.after, name)
+        unchanged = set(old).intersection(new)
+        return [setting for setting in (*new, *old) if setting not in unchanged]
 
     @cached_property
     def _versions(self) -> list[tuple[_Thing | None, _Thing | None]]:
@@ -92,41 +95,27 @@ class ChangedSettings:
         return [(old, new) for old, new in self._versions if not (old and new) or _body(old).value != _body(new).value]
 
 
-def _differences(old: Sequence[Setting], new: Sequence[Setting]) -> list[Setting]:
-    unchanged = set(old).intersection(new)
-    return [setting for setting in (*new, *old) if setting not in unchanged]
-
-
 def _variables(production: Production, component: str) -> list[Setting]:
     programs = (program for program in production.programs if program.component == component)
     variables = (variable for program in programs for variable in program.environment.variables.items())
     return [Setting(path_of([name]), value.text, value.origin) for name, value in variables]
 
 
-def _settings_of(thing: _Thing | None, prefix: tuple[str, ...] = ()) -> list[Setting]:
-    leaves = _leaves(_body(thing), prefix) if thing else ()
-    return [Setting(path_of(keys), str(plain(part)), part.origin) for keys, part in leaves]
+def _edited_settings(before: _Thing | None, after: _Thing | None, prefix: tuple[str, ...] = ()) -> Iterator[Setting]:
+    """Yield each single value that differs, including the flags of commands and the lines of embedded files."""
+    for edit in edits_below(_root(before, after, prefix)):
+        has_other_value = edit.is_single and not edit.after.is_list and plain(edit.before) != plain(edit.after)
+        singles = [edit] if has_other_value else []
+        for setting in (*(() if edit.is_item else embedded_edits(edit)), *singles):
+            part = setting.after or setting.before
+            yield Setting(path_of(setting.keys), str(plain(part)), part.origin)
 
 
-def _leaves(part: Part, keys: tuple[str, ...]) -> Iterator[tuple[tuple[str, ...], Part]]:
-    """Yield each single value with its keys, including the flags of commands and the lines of embedded files."""
-    if len(keys) > _MAX_DEPTH or not part:
-        return
-    if part.is_mapping:
-        name = part.first("name", "Name", "key", "Key").text()
-        for key, inner in part.items():
-            # `{name: TIMEOUT, value: 3}` sets TIMEOUT.
-            yield from _leaves(inner, (*keys, name if name and key.lower() == "value" else key))
-        return
-    if keys:
-        embedded_settings = settings_in(keys[-1], part)
-        for name, values in embedded_settings.items():
-            for value in values:
-                yield (*keys, name), value
-    if not part.is_list:
-        yield keys, part
-    for item in part.each():
-        yield from _leaves(item, keys)
+def _root(before: _Thing | None, after: _Thing | None, keys: tuple[str, ...] = ()) -> ValueEdit:
+    thing = after or before
+    assert thing is not None
+    absent = _body(thing).with_value(None)
+    return ValueEdit(_body(before) if before else absent, _body(after) if after else absent, keys, keys)
 
 
 def _body(thing: _Thing) -> Part:
@@ -145,7 +134,7 @@ def _text_of(thing: _Thing | None) -> str:
     """Return the thing's name and all its values. Its namespace is left out, because its neighbours share that."""
     if thing is None:
         return ""
-    parts = (part for keys, part in _leaves(_body(thing), ()) if keys[-1:] != ("namespace",))
+    parts = (edit.after for edit in edits_below(_root(None, thing)) if edit.keys[-1:] != ("namespace",))
     texts = (part.value.text if isinstance(part.value, Link) else part.text() for part in parts)
     return " ".join(filter(None, (thing.address.name, *texts)))
 

@@ -3,14 +3,36 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
+from collections.abc import Iterator
 
-from archlint.production.parts import Part
+from archlint.production.parts import UNKNOWN, Part
 from archlint.production.safeguards import OFF
+from archlint.production.value_edits import ValueEdit
 
 _COMMANDS = re.compile(r"(?i)(args|arguments|command|cmd|flags|opts|options)$")
 _NAME = r"[A-Za-z][\w.-]{0,80}"
 _FLAG = re.compile(rf"(?<!\S)(?:-(Xmx)|(?:-D|--?)?({_NAME})=|--({_NAME}) (?!-))(\S+)")
 _LINE = re.compile(rf"""["']?({_NAME})["']?(?: ?[=:] ?| )(?:["']?([\w./-]+)["']?(?: \d+)*|""|'')[;,]?(?: #.*)?""")
+
+
+def embedded_edits(outer: ValueEdit) -> Iterator[ValueEdit]:
+    """Yield the changed settings inside a command line or the text of a configuration file.
+
+    A setting that occurs several times is paired in order. If its count changes, both of its values are unknown.
+    """
+    old = settings_in(outer.keys[-1], outer.before)
+    new = settings_in(outer.keys[-1], outer.after)
+    for name in old | new:
+        before = old.get(name, [outer.before.with_value(None)])
+        after = new.get(name, [outer.after.with_value(None)])
+        if [part.value for part in after] == [OFF]:  # one line takes the place of all, as `save ""` does in Redis
+            before = before[:1]
+        if len(before) != len(after):
+            yield outer.at(name, before[0].with_value(UNKNOWN), after[0].with_value(UNKNOWN))
+        elif Counter(part.value for part in before) != Counter(part.value for part in after):
+            edits = (outer.at(name, *values) for values in zip(before, after, strict=True))
+            yield from (edit for edit in edits if edit.differs)
 
 
 def settings_in(key: str, value: Part) -> dict[str, list[Part]]:

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 
 from archlint.checks.changes import guarded
-from archlint.checks.changes.value_pairs import ValuePair, changed_values, object_values, resource_values
+from archlint.checks.changes.value_pairs import changed_values, object_values, resource_values
 from archlint.production.changes import Revisions, compared_inputs, compared_objects, compared_resources
 from archlint.production.defaults import default_of
 from archlint.production.dumps import dumped_engines
@@ -18,6 +18,7 @@ from archlint.production.resources import Resource
 from archlint.production.safeguards import NONE, NOT_KNOWN, SET, cut_of, level_of, level_of_text, path_of, type_of
 from archlint.production.schedulers import may_be_scheduler
 from archlint.production.stores import store_at
+from archlint.production.value_edits import ValueEdit
 from archlint.production.workloads import SCALED
 from archlint.records import dataclass
 
@@ -32,7 +33,7 @@ class Cut:
 
     name: str
     address: Address
-    value: ValuePair
+    value: ValueEdit
 
 
 def cut_values(revisions: Revisions) -> Iterator[Cut]:
@@ -67,7 +68,8 @@ def _schedulers_with_new_autoscaler(revisions: Revisions) -> Iterator[Cut]:
             # With an autoscaler, the minimum comes from another field, such as `minReplicas`.
             gains_autoscaler = before.name == "replicas" and after.name != "replicas"
             if gains_autoscaler and guarded.has_one_replica(old, revisions.before):
-                yield Cut("second scheduler", new.address, ValuePair(("spec", "replicas"), before, after, (new.part,)))
+                replicas = ValueEdit(before, after, ("spec", "replicas"), parent=ValueEdit(old.part, new.part))
+                yield Cut("second scheduler", new.address, replicas)
 
 
 def _cuts_of_backup_jobs(revisions: Revisions) -> Iterator[Cut]:
@@ -83,7 +85,7 @@ def _cuts_of_backup_jobs(revisions: Revisions) -> Iterator[Cut]:
             yield Cut("backups", new.address, next(commands, values[-1]))
 
 
-def _levels(value: ValuePair) -> tuple[str, str]:
+def _levels(value: ValueEdit) -> tuple[str, str]:
     """Return the old and new value in the normalised form that cuts.tsv matches. An absent value is `NONE`."""
     return _level_or_default(value.before, NONE), _level_or_default(value.after, NONE)
 
@@ -95,7 +97,7 @@ def _level_or_default(part: Part, default_level: str) -> str:
     return level_of(part) or NOT_KNOWN
 
 
-def _changed_values_by_address(revisions: Revisions) -> Iterator[tuple[Address, Iterable[ValuePair]]]:
+def _changed_values_by_address(revisions: Revisions) -> Iterator[tuple[Address, Iterable[ValueEdit]]]:
     """Yield the address and changed values of each object, resource and set of service inputs that remains."""
     for old, new in compared_objects(revisions):
         if old.spec["replicas"].integer() != 0:
@@ -110,7 +112,7 @@ def _changed_values_by_address(revisions: Revisions) -> Iterator[tuple[Address, 
             yield new_inputs.address, changed_values(old_inputs.values, new_inputs.values)
 
 
-def _added_values(new: Resource, revisions: Revisions) -> list[ValuePair]:
+def _added_values(new: Resource, revisions: Revisions) -> list[ValueEdit]:
     """Return the values of a new resource if it sets the lifecycle of an existing store."""
     body = new.body.part
     if new.type.endswith(_LIFECYCLES) and _is_for_existing_store(new, revisions):
@@ -125,7 +127,7 @@ def _is_for_existing_store(setting: Resource, revisions: Revisions) -> bool:
     return any(resource.id in target_ids and store_at(resource.address) for resource in remaining)
 
 
-def _meets_row_condition(name: str, value: ValuePair, all_values: Sequence[ValuePair]) -> bool:
+def _meets_row_condition(name: str, value: ValueEdit, all_values: Sequence[ValueEdit]) -> bool:
     """Return whether the edit meets the extra condition for the row `name` of cuts.tsv. Most rows have none."""
     match name:
         case "maximum":
@@ -147,7 +149,7 @@ def _meets_row_condition(name: str, value: ValuePair, all_values: Sequence[Value
     return True
 
 
-def _equals_minimum(value: ValuePair) -> bool:
+def _equals_minimum(value: ValueEdit) -> bool:
     """Return whether a maximum was lowered so that it now equals the minimum next to it."""
     # Leave the first letter alone to keep its case: `maxReplicas` becomes `minReplicas`, and `MaxSize` `MinSize`.
     minimum_key = value.keys[-1].replace("aximum", "inimum").replace("ax", "in")
@@ -155,7 +157,7 @@ def _equals_minimum(value: ValuePair) -> bool:
     return minimum is not None and minimum == value.after.integer() and minimum < (value.before.integer() or 0)
 
 
-def _exceeds_memory(value: ValuePair) -> bool:
+def _exceeds_memory(value: ValueEdit) -> bool:
     """Return whether the size now reaches the container's memory limit, and did not before."""
     limit = level_of(value.nearest("resources", "limits", "memory") or value.nearest("mem_limit")) or ""
     old_share = ratio("size", limit, level_of(value.before) or "") or 0
@@ -167,21 +169,21 @@ def _item_names(items: Part) -> set[str | None]:
     return {item["name"].text() for item in items.each()}
 
 
-def _persistent_volume_names(value: ValuePair) -> set[str | None]:
+def _persistent_volume_names(value: ValueEdit) -> set[str | None]:
     """Return the names of the persistent volumes of the pod that contains the value."""
     claims = [volume["name"] for volume in value.nearest("volumes").each() if volume["persistentVolumeClaim"]]
     claims += [template["metadata"]["name"] for template in value.nearest("volumeClaimTemplates").each()]
     return {claim.text() for claim in claims}
 
 
-def _has_disks(value: ValuePair) -> bool:
+def _has_disks(value: ValueEdit) -> bool:
     """Return whether the pod that contains the value has persistent volume claims or `hostPath` volumes."""
     return bool(_persistent_volume_names(value)) or any(
         volume["hostPath"] for volume in value.nearest("volumes").each()
     )
 
 
-def _is_filtered(value: ValuePair) -> bool:
+def _is_filtered(value: ValueEdit) -> bool:
     """Return whether the expiry rule applies only to a prefix, a tag or older versions."""
     # Such a filter shows that the author has chosen what may expire.
     # `sections` starts with the root, so the section under each key is one position later.
@@ -195,7 +197,7 @@ def _is_filtered(value: ValuePair) -> bool:
     return False
 
 
-def _follows_port(other: ValuePair, port: ValuePair) -> bool:
+def _follows_port(other: ValueEdit, port: ValueEdit) -> bool:
     """Return whether `other` changes to the same new port, which suggests that both ends were updated."""
     if other is port:
         return False

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import re
 
-from archlint.checks.changes.value_pairs import ValuePair
 from archlint.production.defaults import default_of
 from archlint.production.identity import Address
 from archlint.production.parts import Part
 from archlint.production.safeguards import NONE, OFF, ON, SET, level_of
+from archlint.production.value_edits import ValueEdit
 from archlint.records import dataclass
 
 _KEYS_SHOWN = 3
@@ -24,14 +24,14 @@ class EditInWords:
     quoted: tuple[str, ...] = ()
 
 
-def key_in_words(value: ValuePair) -> str:
+def key_in_words(value: ValueEdit) -> str:
     """Return a short dotted name of the value: its last three keys, without `spec` and `template`."""
     if value.keys == ("spec", "replicas"):
         return str(value.after.name)  # it may be the minimum of an autoscaler
     return ".".join([key for key in value.keys if key not in ("spec", "template")][-_KEYS_SHOWN:])
 
 
-def edit_in_words(address: Address, value: ValuePair) -> EditInWords:
+def edit_in_words(address: Address, value: ValueEdit) -> EditInWords:
     """Return the edit in words, such as "changes from 3 to 1 (the default)".
 
     It quotes the values, so use it only for keys that a table such as safeguards.tsv lists.
@@ -54,7 +54,7 @@ def edit_in_words(address: Address, value: ValuePair) -> EditInWords:
     return EditInWords(f"changes from {before} to {after}", (before, after))
 
 
-def _may_be_secret(address: Address, value: ValuePair) -> bool:
+def _may_be_secret(address: Address, value: ValueEdit) -> bool:
     """Return whether the value's type, keys or surrounding objects suggest a secret."""
     # The values of a chart can hold a whole Secret.
     kinds = (section["kind"].text() or "" for section in value.sections)

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 
 from archlint.checks.changes import guarded
 from archlint.checks.changes.leftovers import is_retired_dead_letter_queue
-from archlint.checks.changes.value_pairs import ValuePair, changed_values, object_values, resource_values
+from archlint.checks.changes.value_pairs import changed_values, object_values, resource_values
 from archlint.production.certainty import GUESS, Guess
 from archlint.production.changes import Revisions, compared_inputs, compared_objects, compared_resources
 from archlint.production.defaults import default_of
@@ -26,6 +26,7 @@ from archlint.production.safeguards import (
     weakened_safeguard,
 )
 from archlint.production.stores import store_at
+from archlint.production.value_edits import ValueEdit
 from archlint.production.values import Value
 from archlint.production.workloads import SCALED
 from archlint.records import dataclass, replace
@@ -47,7 +48,7 @@ class Weakening:
 
     safeguard: str
     address: Address
-    value: ValuePair
+    value: ValueEdit
     is_certain: bool
     is_by_name: bool = False
 
@@ -85,7 +86,7 @@ def _object_weakenings(old: Object, new: Object, revisions: Revisions) -> Iterat
         yield replace(weakening, is_by_name=is_unread)
 
 
-def _all_unavailable_weakenings(item: Object, values: Iterable[ValuePair], revisions: Revisions) -> Iterator[Weakening]:
+def _all_unavailable_weakenings(item: Object, values: Iterable[ValueEdit], revisions: Revisions) -> Iterator[Weakening]:
     """Yield a weakening if `maxUnavailable` now reaches the number of replicas, which is as weak as 100%."""
     for value in values:
         # Find which safeguard this key would weaken at 100%, if any.
@@ -102,7 +103,7 @@ def _all_unavailable_weakenings(item: Object, values: Iterable[ValuePair], revis
             yield Weakening(safeguard, item.address, value, is_certain=True)
 
 
-def _changed_replica_count(old: Object, new: Object, revisions: Revisions) -> Iterator[ValuePair]:
+def _changed_replica_count(old: Object, new: Object, revisions: Revisions) -> Iterator[ValueEdit]:
     """Yield a workload's old and new minimum replica count if they differ, taking autoscalers into account."""
     before = guarded.least_replicas(old, revisions.before)
     after = guarded.least_replicas(new, revisions.after)
@@ -111,7 +112,7 @@ def _changed_replica_count(old: Object, new: Object, revisions: Revisions) -> It
     has_autoscaler = after.name != "replicas"
     may_hide_autoscaler = revisions.reads_less and not has_autoscaler and (had_autoscaler or not after)
     if before.value != after.value and not may_hide_autoscaler:
-        yield ValuePair(_REPLICAS, before, after, (new.spec,))
+        yield ValueEdit(before, after, _REPLICAS, parent=ValueEdit(old.spec, new.spec))
 
 
 def _guards_one_replica(item: Object, revisions: Revisions) -> bool:
@@ -131,7 +132,7 @@ def _resource_weakenings(old: Resource, new: Resource, revisions: Revisions) -> 
         yield replace(weakening, is_by_name=new.guess is Guess.UNREAD)
 
 
-def _is_checked_here(value: ValuePair, resource: Resource) -> bool:
+def _is_checked_here(value: ValueEdit, resource: Resource) -> bool:
     """Return whether the value is in scope for this check."""
     path = path_of(value.keys)
     store = store_at(resource.address)
@@ -167,7 +168,7 @@ def provides_safeguard(tree: Part, safeguard: str) -> bool:
     return safeguard in _added_safeguards(changed_values(tree.with_value(None), tree))
 
 
-def _added_safeguards(values: Iterable[ValuePair]) -> set[str | None]:
+def _added_safeguards(values: Iterable[ValueEdit]) -> set[str | None]:
     """Return the safeguards provided by values that were absent or "none" before. Other new values add None."""
     added = (value for value in values if not value.before or level_of(value.before) == NONE)
     return {given_safeguard(value.keys, level_of(value.after) or "") for value in added}
@@ -194,7 +195,7 @@ def _changes_objects(revisions: Revisions) -> bool:
     return has_deletion or any(object_values(old, new) for old, new in revisions.kept_objects)
 
 
-def _weakenings_among(address: Address, changed: Iterable[ValuePair], *, knows_defaults: bool) -> Iterator[Weakening]:
+def _weakenings_among(address: Address, changed: Iterable[ValueEdit], *, knows_defaults: bool) -> Iterator[Weakening]:
     """Yield a weakening for each changed value that lowers a safeguard.
 
     With `knows_defaults`, an absent value counts as its platform's default. Otherwise it is unknown.

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from archlint.engine.gate.diff.lines import assignments_on
+from archlint.engine.gate.diff.line_values import assignments_on
 from tests.support.gate.repository import commit, edit, git, write
 from tests.support.gate.running import FILES, GATE, change, codes, edits_of, not_judged
 from tests.support.gate.shop import CHART, DATABASE, LIVE, POD, READS_KEY, SOUND, application, replicas, workload

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
 from archlint.engine.findings.results import DIFFERENT, THERE, Edit, ReportedFinding
+from archlint.engine.gate.diff.changed_values import ChangedValue, values_by_line
 from archlint.engine.gate.diff.fields import (
     ChangedField,
     line_of_deletion,
@@ -17,14 +18,8 @@ from archlint.engine.gate.diff.fields import (
     single_values,
     texts_in,
 )
-from archlint.engine.gate.diff.lines import (
-    HEADING,
-    ChangedFile,
-    ChangedValue,
-    assignments_on,
-    common_prefix_length,
-    safe_to_show,
-)
+from archlint.engine.gate.diff.line_values import HEADING, assignments_on
+from archlint.engine.gate.diff.lines import ChangedFile, common_prefix_length, safe_to_show
 from archlint.engine.gate.diff.secrets import open_values
 from archlint.manifest.text.credentials import names_a_secret
 from archlint.records import replace
@@ -161,11 +156,13 @@ class CauseFinder:
         is_added_key = not edit.before
         if not is_added_key or not base_lines:
             return edit
-        deletion_line = file.deleted[base_lines.start]
-        removed = [value for value in file.values.get(deletion_line, ()) if value.head is None]
+        deletion_lines = dict.fromkeys(file.deleted[line] for line in base_lines)
+        removed = [
+            value for line in deletion_lines for value in values_by_line(file).get(line, ()) if value.head is None
+        ]
         removed_values = [value for value in removed if value.key != HEADING]
         removed_blocks = [value for value in removed if value.key == HEADING]
-        if len(removed_values) == 1:
+        if len({value.key for value in removed_values}) == 1:  # a list has a value for each item
             replaced = removed_values[0]
         elif removed_blocks:
             replaced = removed_blocks[0]
@@ -367,7 +364,7 @@ class CauseFinder:
     def _edits_on_lines(self, places: Iterable[tuple[str, int]], public: Container[str] = ()) -> Iterator[Edit]:
         """Yield the edits of the values on these lines, also of those that are no manifest field, like a port name."""
         for name, line in places:
-            values = self._file(name).values.get(line, ()) if self._file(name).base else ()
+            values = values_by_line(self._file(name)).get(line, ()) if self._file(name).base else ()
             edited_first = sorted(values, key=lambda value: value.base is None)
             yield from (self._describe_change(name, value, public) for value in edited_first if value.head is not None)
 
@@ -461,7 +458,7 @@ class CauseFinder:
     def _is_deleted_block(self, heading: str | None, file: str, line: int) -> bool:
         """Return whether a deployment file loses the whole mapping or block with this name at the line."""
         removal = ChangedValue(line, key=HEADING, base=heading, head=None)
-        return file in self._changed and removal in self._file(file).values.get(line, ())
+        return file in self._changed and removal in values_by_line(self._file(file)).get(line, ())
 
 
 def _dotted(route: Route) -> str:
@@ -485,7 +482,7 @@ def _values_without_moves(names: Iterable[str], file: Callable[[str], ChangedFil
     """Return the changed values of these files, except those that are removed in one place and added in another."""
     values: list[tuple[str, ChangedValue]] = []
     for name in names:
-        for values_on_line in file(name).values.values():
+        for values_on_line in values_by_line(file(name)).values():
             values += [(name, value) for value in values_on_line]
     removed = {(value.key, value.base) for _, value in values if value.head is None}
     added = {(value.key, value.head) for _, value in values if value.base is None}

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-import re
 from pathlib import PurePath
 from typing import TYPE_CHECKING
 
 import yaml
 
-from archlint.engine.gate.diff.lines import without_comment
+from archlint.engine.gate.diff.lines import TEMPLATE_CODE, without_comment
 from archlint.files.errors import UsageError
 from archlint.manifest.text.comments import may_have_directives
 from archlint.manifest.text.decoding import decode_text
@@ -19,8 +18,6 @@ if TYPE_CHECKING:
 
 _FOLDERS_OF_TEXTS = frozenset({"templates", "files"})
 """A chart prints the files in these as they stand, with their comments."""
-TEMPLATE_CODE = re.compile(r"\{\{|\{%|<%|#@")
-"""Go, Jinja, ERB and ytt run such code also in a comment."""
 
 
 def changes_only_comments(path: str, revision: Revision) -> bool:

@@ -87,7 +87,9 @@ class CoverageDiff:
         was_file_broken = any(part.is_rejected for part in enclosing)
         if was_file_broken:
             # Repairing the syntax rewrites lines, so only an added line or another value is a real edit.
-            return not file.has_new_content(edit.line)
+            from archlint.engine.gate.diff.changed_values import has_new_content
+
+            return not has_new_content(file, edit.line)
 
         # Defaults stand in for a broken part's values. Without such a part, an old value proves a real edit.
         was_any_broken = any(part.is_rejected for part in self.regained)

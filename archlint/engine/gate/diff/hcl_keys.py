@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from archlint.engine.gate.diff.leaves import ComputedValue
+from archlint.engine.gate.diff.line_values import ComputedValue
 from archlint.importers.expanders.hcl.language import syntax
 from archlint.importers.expanders.hcl.language.parsing import parse
 from archlint.production.parts import Fields, Items, Origin, Part, SourceError, SourceFile

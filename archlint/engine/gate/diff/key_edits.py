@@ -3,165 +3,127 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 
-from archlint.engine.gate.diff.comments import TEMPLATE_CODE
-from archlint.engine.gate.diff.leaves import (
-    NAME_KEYS,
-    VALUE_KEYS,
-    ComputedValue,
-    KeyedValue,
-    Keys,
-    Order,
-    leaves_of,
-    leaves_of_documents,
-)
-from archlint.engine.gate.diff.lines import ChangedFile, without_comment
-from archlint.importers.reading.files import ParsedFile
-from archlint.production.parts import SourceError
-from archlint.records import NamedTuple
+from archlint.engine.gate.diff.line_values import ComputedValue, edits_on_lines
+from archlint.engine.gate.diff.lines import TEMPLATE_CODE, ChangedFile
+from archlint.production.parts import Fields, Origin, Part, SourceError
+from archlint.production.value_edits import ValueEdit, edits_below
 
 HCL_FILES = (".tf", ".tofu", ".tfvars", ".hcl")
 _DATA_FILES = (".yaml", ".yml", ".json", ".toml")
-_LINE = re.compile(r"""(?:export )?["']?([A-Za-z_][\w./-]*+)["']?\s*+(?::\s|:$|=)\s*+(.*)""")
-_PLAIN_VALUE = re.compile(r"""(?:"([^"]*)"|'([^']*)'|([\w@./:-][\w@./: -]*))[,;]?""")
+_WITH_DOCUMENT = re.compile(r"(?i)(?:values|patch|definitions|yaml_body|\.ya?ml|\.json)$")
+_YAML_1_1_BOOLEANS = {"yes": True, "on": True, "y": True, "no": False, "off": False, "n": False}
+_POSITION = re.compile(r"\w+\(\d+\)")
+"""Matches the key of a document, or of a function's argument."""
+_WITH_DOTTED_NAMES = ("set", "set_string", "parameters")
+"""Lists in which a name such as `env.DEBUG` is a path of Helm values."""
 
 
-class KeyEdit(NamedTuple):
-    """A key whose value differs. A revision that doesn't have the key has None."""
-
-    keys: Keys
-    base: KeyedValue | None
-    head: KeyedValue | None
-
-    @property
-    def names(self) -> list[str]:
-        return [key for key in self.keys if isinstance(key, str)]
-
-    @property
-    def values(self) -> list[object]:
-        return [leaf.value for leaf in (self.base, self.head) if leaf]
+def edits_in(file: ChangedFile) -> list[ValueEdit]:
+    """Return each mapping, list and value that differs. In a template or an unknown format, each changed line does."""
+    return file.read_with(_edits_in)
 
 
-def edits_in(path: str, file: ChangedFile) -> list[KeyEdit]:
-    """Return the edits of a file. In a template or an unknown format, each changed line counts as one."""
+def _edits_in(file: ChangedFile) -> list[ValueEdit]:
     changed = [*(file.base[line - 1] for line in file.deleted), *(file.head[line - 1] for line in file.replaced)]
     # A template also runs the code in comments, which a parser drops.
     if not any(map(TEMPLATE_CODE.search, changed)):
-        base = leaves_in(path, file.base)
-        head = leaves_in(path, file.head)
+        base = tree_of(file.name, file.base)
+        head = tree_of(file.name, file.head)
         if base is not None and head is not None:
-            return edits_between(base, head)
-    base_lines = list(_leaves_on(file.base, file.deleted))
-    head_lines = list(_leaves_on(file.head, file.replaced))
-    return _pair_lines(base_lines, head_lines)
+            return list(edits_below(ValueEdit(base, head)))
+    return edits_on_lines(file, file.deleted, file.replaced)
 
 
-def leaves_in(path: str, lines: Sequence[str]) -> list[KeyedValue] | None:
-    """Return the values of a YAML, JSON, TOML or HCL file, or None if it has another format or doesn't parse."""
+def values_in(path: str, lines: Sequence[str]) -> list[ValueEdit] | None:
+    """Return the single values of a file, as if they were added, or None if the file can't be parsed."""
+    tree = tree_of(path, lines)
+    if tree is None:
+        return None
+    return [edit for edit in edits_below(ValueEdit(tree.with_value(None), tree)) if edit.is_single]
+
+
+def tree_of(path: str, lines: Sequence[str]) -> Part | None:
+    """Return the content of a YAML, JSON, TOML or HCL file, or None if it has another format or doesn't parse."""
+    from archlint.importers.reading.files import ParsedFile
+
     file = ParsedFile(path, "\n".join(lines) + "\n")
     try:
         if path.endswith(HCL_FILES):
             from archlint.engine.gate.diff.hcl_keys import hcl_document
 
-            return list(leaves_of(hcl_document(file)))
-        return list(leaves_of_documents(file.documents)) if path.endswith(_DATA_FILES) else None
+            return hcl_document(file)
+        return Part(file, _by_object(file.documents), (0, 0), (0, 0)) if path.endswith(_DATA_FILES) else None
     except SourceError:
         return None
 
 
-def edits_between(base: Iterable[KeyedValue], head: Iterable[KeyedValue]) -> list[KeyEdit]:
-    base_leaves = {leaf.keys: leaf for leaf in base}
-    head_leaves = {leaf.keys: leaf for leaf in head}
-    all_keys = base_leaves | head_leaves
-    parents = {keys[:length] for keys in all_keys for length in range(len(keys))}
-    edits = []
-    for keys in all_keys:
-        edit = KeyEdit(keys, base_leaves.get(keys), head_leaves.get(keys))
-        # If `env: {}` gets entries, those are the edits.
-        is_filled = keys in parents and all(value is None or value in ({}, []) for value in edit.values)
-        if not is_filled and _differs(edit):
-            edits.append(edit)
-    return edits
+def _by_object(documents: Iterable[Part]) -> Fields:
+    """Return the documents as one mapping, with each Kubernetes object under its kind and name."""
+    root = Fields()
+    for document in documents:
+        _read_as_deployed(document, set())
+        siblings = root
+        for key in filter(None, (document["kind"].text(), document.at("metadata", "name").text())):
+            if key not in siblings:
+                siblings.put(key, document.with_value(Fields()))
+            siblings = siblings[key]
+        siblings.put(f"document({sum(map(bool, map(_POSITION.fullmatch, siblings)))})", document)
+    return root
 
 
-def _differs(edit: KeyEdit) -> bool:
-    if edit.base is None or edit.head is None:
-        return not isinstance(edit.values[0], Order)
-    base, head = edit.values
-    if isinstance(base, Order) and isinstance(head, Order):
-        kept = set(base.names).intersection(head.names)
-        return [name for name in base.names if name in kept] != [name for name in head.names if name in kept]
-    return type(base) is not type(head) or base != head
+def _read_as_deployed(section: Part, visited: set[int]) -> None:
+    """Replace the scalars below a part with what a deployment tool makes of them."""
+    if not (section.is_mapping or section.is_list) or id(section.value) in visited:  # an alias repeats a section
+        return
+    visited.add(id(section.value))
+    for part in (*section.values(), *section.each()):
+        if isinstance(part.value, str | float):
+            section.value[part.name] = _deployed_value(part, str(part.name if section.is_mapping else section.name))
+        else:
+            _read_as_deployed(part, visited)
 
 
-def _pair_lines(base: Sequence[KeyedValue], head: Sequence[KeyedValue]) -> list[KeyEdit]:
-    """Return an edit for each changed line. One that keeps its text counts too, as it may move into a condition."""
-    unpaired: dict[Keys, list[KeyedValue]] = {}
-    for leaf in base:
-        unpaired.setdefault(leaf.keys, []).append(leaf)
-    edits = []
-    for leaf in head:
-        replaced = unpaired.get(leaf.keys)
-        edits.append(KeyEdit(leaf.keys, replaced.pop(0) if replaced else None, leaf))
-    return edits + [KeyEdit(leaf.keys, leaf, None) for leaves in unpaired.values() for leaf in leaves]
+def _deployed_value(part: Part, key: str) -> object:
+    origin = part.value_origin
+    written = origin.file.text[origin.start : origin.end]
+    if isinstance(part.value, float):  # version 1.10 isn't 1.1
+        return written if written[:1].isdigit() else part.value
+    # Helm and Kubernetes read an unquoted `no` as false, so adding quotes is an edit.
+    if written.lower() in _YAML_1_1_BOOLEANS:
+        return _YAML_1_1_BOOLEANS[written.lower()]
+    if "\n" not in part.value or not _WITH_DOCUMENT.search(key) or TEMPLATE_CODE.search(part.value):
+        return part.value
+    from archlint.importers.reading.rewritten import embedded
+
+    try:
+        return _by_object(embedded(part))  # such as the `values` of an Argo CD application
+    except SourceError:  # then it is a plain text
+        return part.value
 
 
-def _leaves_on(lines: Sequence[str], numbers: Iterable[int]) -> Iterator[KeyedValue]:
-    """Yield the value on each of these lines, except comments. A line that isn't a plain assignment has no keys."""
-    for number in numbers:
-        text = lines[number - 1]
-        is_comment = not without_comment(text).strip() and not text.startswith("#!")
-        if is_comment and not TEMPLATE_CODE.search(text):
-            continue
-        own_lines = range(number, number + 1)
-        assignment = _assignment_at(lines, number)
-        if assignment is None:
-            yield KeyedValue((), ComputedValue(text), own_lines)
-            continue
-        key, value, first_line = assignment
-        headings = (_split_line(line) for line in reversed(lines_above(lines, first_line)))
-        yield KeyedValue((*(heading[1] for heading in headings if heading), key), value, own_lines)
+def steps_of(edit: ValueEdit) -> list[str]:
+    """Return the keys of an edit that have a meaning, so without positions in files, lists and function calls."""
+    steps: list[str] = []
+    for name in edit.names:
+        if steps and steps[-1] in _WITH_DOTTED_NAMES:
+            steps += name.split(".")
+        elif not _POSITION.fullmatch(name):
+            steps.append(name)
+    return steps
 
 
-def _assignment_at(lines: Sequence[str], number: int) -> tuple[str, str, int] | None:
-    """Return the key, value and first line of the assignment on a line. It may be `name: A` above `value: b`."""
-    for first in (number, number - 1):
-        name = _plain_assignment(lines, first)
-        value = _plain_assignment(lines, first + 1)
-        if name and value and name[0] in NAME_KEYS and value[0] in VALUE_KEYS:
-            return name[1], value[1], first
-    assignment = _plain_assignment(lines, number)
-    return (*assignment, number) if assignment else None
+def values_of(edit: ValueEdit) -> list[object]:
+    """Return the old and the new value, without an absent one. Of a reordered list, return the items."""
+    parts = (part for side in edit.sides for part in (list(side.each()) or [side]))
+    return [ComputedValue("") if part.is_unknown else part.value for part in parts]
 
 
-def _plain_assignment(lines: Sequence[str], number: int) -> tuple[str, str] | None:
-    if not 1 <= number <= len(lines) or TEMPLATE_CODE.search(lines[number - 1]):
-        return None
-    line = _split_line(lines[number - 1])
-    value = _PLAIN_VALUE.fullmatch(line[2]) if line else None
-    return (line[1], "".join(value.groups(""))) if line and value else None
+def lines_of(part: Part) -> range:
+    """Return the lines from a part's key to the end of its value."""
+    return range(part.origin.place.line, _last_line(part.value_origin) + 1)
 
 
-def _split_line(line: str) -> re.Match[str] | None:
-    return _LINE.fullmatch(without_comment(line).strip().removeprefix("- "))
-
-
-def lines_above(lines: Sequence[str], number: int) -> list[str]:
-    """Return the lines that open the blocks around a line, as their indentation shows, the innermost first."""
-    above = []
-    depth = _depth(lines[number - 1])
-    for index in reversed(range(number - 1)):
-        if depth == 0:
-            break
-        text = lines[index]
-        is_code = text.strip() and not text.lstrip().startswith(("#", "//", "{{", "{%", "<%"))
-        if is_code and _depth(text) < depth:
-            depth = _depth(text)
-            above.append(text)
-    return above
-
-
-def _depth(line: str) -> int:
-    # YAML allows the dash of an item directly below its key.
-    return len(line) - len(line.lstrip()) + line.lstrip().startswith("- ")
+def _last_line(origin: Origin) -> int:
+    return origin.file.lines.position(max(origin.start, origin.end - 1))[0]

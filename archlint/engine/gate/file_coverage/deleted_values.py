@@ -7,7 +7,8 @@ from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from archlint.engine.findings.results import THERE, Edit, FileVerdict, Report
 from archlint.engine.gate.context import GateContext
 from archlint.engine.gate.diff.fields import ChangedField, single_values
-from archlint.engine.gate.diff.lines import HEADING, ChangedFile, assignments_on, safe_to_show
+from archlint.engine.gate.diff.line_values import HEADING, assignments_on, lines_above
+from archlint.engine.gate.diff.lines import ChangedFile, safe_to_show
 from archlint.engine.gate.diff.secrets import open_values
 from archlint.engine.gate.matching.systems import SystemPair
 from archlint.engine.gate.result import EnvironmentResult
@@ -19,10 +20,10 @@ from archlint.production.defaults import default_of
 from archlint.production.identity import Address
 from archlint.production.parts import Origin, Part
 from archlint.production.stores import store_at
+from archlint.production.value_edits import single_edits
 from archlint.records import dataclass
 
 _Line = tuple[str, int]
-_MAX_DEPTH = 40
 _KEYS_WITHOUT_VALUE = (HEADING, "name", "Name")
 """A name counts with the `value` next to it."""
 
@@ -107,12 +108,13 @@ def _deleted_values(files: Mapping[str, ChangedFile]) -> Iterator[_DeletedValue]
                 is_replaced = key in new_texts or text in new_texts
                 if has_moved or is_replaced or key in _KEYS_WITHOUT_VALUE:
                     continue
-                if _affects_deployment(key, file.base_headings_above(line)):
+                if _affects_deployment(key, lines_above(file.base, line)):
                     yield _DeletedValue(name, line, key, text)
 
 
-def _affects_deployment(key: str, headings: Sequence[str]) -> bool:
+def _affects_deployment(key: str, above: Sequence[str]) -> bool:
     """Return whether a key can change what is deployed: False for a description, a label or a tag."""
+    headings = (assignments_on([line], 1).get(HEADING, "") for line in above)
     return word_set("key that changes nothing").isdisjoint(name.lower() for name in (key, *headings))
 
 
@@ -158,9 +160,10 @@ def _origins_of_evaluated_values(
     for address, base in _edited_subjects(pair.revisions):
         store = store_at(address)
         evaluated_keys = (*store.safeguards, *store.replacing_attributes) if store else ()
-        for path, part in _leaves(base, ()):
-            if part.file.name in files and (path in evaluated_keys or default_of(address.type, path)):
-                yield part.origin
+        for edit in single_edits(base, base.with_value(None)):
+            path = ".".join(edit.keys)
+            if edit.before.file.name in files and (path in evaluated_keys or default_of(address.type, path)):
+                yield edit.before.origin
 
 
 def _edited_subjects(revisions: Revisions) -> Iterable[tuple[Address, Part]]:
@@ -171,17 +174,6 @@ def _edited_subjects(revisions: Revisions) -> Iterable[tuple[Address, Part]]:
         if change.before and change.after:
             contents.append((change.address, change.before.body.part, change.after.body.part))
     return [(address, base) for address, base, head in contents if base.value != head.value]
-
-
-def _leaves(part: Part, keys: tuple[str, ...]) -> Iterator[tuple[str, Part]]:
-    """Yield each scalar in a nested part, with its keys joined by dots."""
-    if not (part.is_mapping or part.is_list) or len(keys) > _MAX_DEPTH:
-        yield ".".join(keys), part
-        return
-    for key, inner in part.items():
-        yield from _leaves(inner, (*keys, key))
-    for item in part.each():
-        yield from _leaves(item, keys)
 
 
 def _line_of(origin: Origin) -> _Line:

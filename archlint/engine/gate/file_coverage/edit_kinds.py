@@ -5,20 +5,18 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Container
 
-from archlint.engine.gate.diff.key_edits import KeyEdit
-from archlint.engine.gate.diff.leaves import ComputedValue
+from archlint.engine.gate.diff.key_edits import steps_of, values_of
+from archlint.engine.gate.diff.line_values import ComputedValue
 from archlint.knowledge.harmless_edits import HarmlessEdit, harmless_edits, has_risky_word
 from archlint.knowledge.known_names import NAMES
 from archlint.knowledge.known_signs import KINDS
 from archlint.knowledge.words import word_set
 from archlint.manifest.text.credentials import names_a_secret
 from archlint.name_words import words_of_name
+from archlint.production.value_edits import ValueEdit
 from archlint.records import dataclass
 
 _MAX_LENGTH = 500
-_WITH_DOTTED_NAMES = ("set", "set_string", "parameters")
-"""Lists in which a name such as `env.DEBUG` is a path of Helm values."""
-_ARGUMENT = re.compile(r"\w+\(\d+\)")
 _SWITCH = re.compile(r"(?i)true|false|yes|no|on|off|enabled|disabled")
 _NAME_OF_SWITCH = re.compile(r"(?i)(?<![a-z])(?:(?:en|dis)abled?|features?|ff|flags?|debug|verbose|show|use)(?![a-z])")
 _NAME_OF_IDENTIFIER = re.compile(r"(?i)(?:(?<![a-z])id|version|revision|sha|cent(?:er|re)|year|date|phone)$")
@@ -39,32 +37,34 @@ class EditKinds:
     is_selected: Callable[[str, str], bool]
     components: Container[str] = ()
 
-    def of(self, edit: KeyEdit, *, adds_domain: bool = False) -> str | None:
+    def of(self, edit: ValueEdit, *, adds_domain: bool = False) -> str | None:
         """Return the kind of a harmless edit, such as "feature flags", or None if a check may read such an edit."""
+        if any(isinstance(value, ComputedValue) and value.is_in_code for value in values_of(edit)):
+            return None
         steps = steps_of(edit)
         path = ".".join(map(_snake_case, steps))
         actions = {_action_of(edit)}
-        if adds_domain and edit.base is None:
+        if adds_domain and edit.is_added:
             actions.add("add with a domain")
         rows = (row for row in harmless_edits() if len(path) < _MAX_LENGTH and not actions.isdisjoint(row.edits))
         return next((row.kind for row in rows if self._fits(row, edit, steps, path)), None)
 
-    def _fits(self, row: HarmlessEdit, edit: KeyEdit, steps: list[str], path: str) -> bool:
+    def _fits(self, row: HarmlessEdit, edit: ValueEdit, steps: list[str], path: str) -> bool:
         match = row.keys.fullmatch(path)
-        if match is None or any(len(str(value)) > _MAX_LENGTH for value in edit.values if row.values != "any"):
+        if match is None or any(len(str(value)) > _MAX_LENGTH for value in values_of(edit) if row.values != "any"):
             return False
         groups = match.groupdict()
         if "label" in groups and self._may_select(steps):
             return False
         if "name" in groups:
-            names_component = any(value in self.components for value in edit.values if isinstance(value, str))
+            names_component = any(value in self.components for value in values_of(edit) if isinstance(value, str))
             # The variables of a datastore are its own settings, and not an application's.
             if names_component or is_risky(groups["name"] or "") or _names_datastore(path):
                 return False
         if row.values == "same image":
-            return len({_IMAGE_VERSION.sub("", str(value), count=1) for value in edit.values}) == 1
+            return len({_IMAGE_VERSION.sub("", str(value), count=1) for value in values_of(edit)}) == 1
         name = groups.get("name") or steps[-1]
-        return all(_VALUE_TESTS[row.values](value, name) for value in edit.values)
+        return all(_VALUE_TESTS[row.values](value, name) for value in values_of(edit))
 
     def _may_select(self, steps: list[str]) -> bool:
         """Return whether the label at this path is part of a selector, or something may select by it."""
@@ -79,17 +79,6 @@ class EditKinds:
         # `env` and `service` are common labels, and suggest nothing there.
         has_effect = is_risky(name) and name.lower() not in word_set("label without effect")
         return is_for_others or is_selector or has_effect or self.is_selected(parents[-1], label)
-
-
-def steps_of(edit: KeyEdit) -> list[str]:
-    """Return the keys of an edit that have a meaning, so without positions in lists and in function calls."""
-    steps: list[str] = []
-    for name in edit.names:
-        if steps and steps[-1] in _WITH_DOTTED_NAMES:
-            steps += name.split(".")
-        elif not _ARGUMENT.fullmatch(name):
-            steps.append(name)
-    return steps
 
 
 def names_selector(text: str) -> bool:
@@ -120,10 +109,10 @@ def _snake_case(step: str) -> str:
     return name.upper() if is_variable else name or "_"
 
 
-def _action_of(edit: KeyEdit) -> str:
-    if edit.base is None:
+def _action_of(edit: ValueEdit) -> str:
+    if edit.is_added:
         return "add"
-    return "delete" if edit.head is None else "change"
+    return "delete" if edit.is_deleted else "change"
 
 
 def _is_switch(value: object, name: str) -> bool:

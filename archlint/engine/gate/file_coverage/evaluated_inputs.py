@@ -7,11 +7,10 @@ from collections.abc import Container, Iterable, Iterator, Sequence
 from functools import cached_property
 from typing import TYPE_CHECKING
 
-from archlint.engine.gate.diff.key_edits import KeyEdit, edits_between
-from archlint.engine.gate.diff.leaves import ComputedValue, KeyedValue, leaves_of
 from archlint.production.identity import TERRAFORM, Address
 from archlint.production.inputs import HELM, Inputs
 from archlint.production.parts import Part, nested_mappings
+from archlint.production.value_edits import ValueEdit, single_edits
 from archlint.production.values import Link
 from archlint.records import NamedTuple
 
@@ -36,12 +35,11 @@ class InputsPair(NamedTuple):
     def differs(self) -> bool:
         return self.base is None or self.head is None or self.base.values.value != self.head.values.value
 
-    def edits(self) -> list[KeyEdit]:
+    def edits(self) -> list[ValueEdit]:
         """Return the edits of the values. Adding or removing the whole thing is one edit without keys."""
         if self.base is None or self.head is None:
-            return [KeyEdit((), None, KeyedValue((), ComputedValue("")))]
-        keys = _block_of(self.latest.address)
-        return edits_between(leaves_of(self.base.values, keys), leaves_of(self.head.values, keys))
+            return [ValueEdit(self.latest.values, self.latest.values)]
+        return single_edits(self.base.values, self.head.values, _block_of(self.latest.address))
 
 
 class EvaluatedInputs:
@@ -71,18 +69,18 @@ class EvaluatedInputs:
                 are_same.append(_has_same_known_value(pair, keys[len(block)]))
         return bool(are_same) and all(are_same)
 
-    def overridden_by(self, path: str, changed: Container[str]) -> list[KeyEdit]:
+    def overridden_by(self, path: str, changed: Container[str]) -> list[ValueEdit]:
         """Return the items that an unrendered release loses from unchanged files, because a list in `path` is new.
 
         Helm merges mappings, but replaces lists.
         """
-        edits: list[KeyEdit] = []
+        edits: list[ValueEdit] = []
         for base, head in self._pairs:
             if base and head and head.address.format == HELM and not head.is_rendered:
                 for keys, base_list, head_list in _lists_in_both(base.values, head.values, ()):
                     is_replaced = os.path.realpath(base_list.file.name) not in changed
                     if is_replaced and os.path.realpath(head_list.file.name) == path:
-                        edits += edits_between(leaves_of(base_list, keys), leaves_of(head_list, keys))
+                        edits += single_edits(base_list, head_list, keys)
         return edits
 
 
@@ -104,7 +102,8 @@ def _has_same_known_value(pair: InputsPair, argument: str) -> bool:
         return False
     base = pair.base.values[argument]
     head = pair.head.values[argument]
-    has_gaps = any(isinstance(leaf.value, ComputedValue | Link) for leaf in leaves_of(head))
+    values = (head, *(edit.after for edit in single_edits(head.with_value(None), head)))
+    has_gaps = any(part.is_unknown or isinstance(part.value, Link) for part in values)
     is_open = any(mapping.value.is_open for mapping in nested_mappings(head))
     return bool(head) and not has_gaps and not is_open and base.value == head.value
 

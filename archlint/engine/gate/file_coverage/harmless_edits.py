@@ -9,9 +9,10 @@ from functools import cache, cached_property
 
 from archlint.engine.findings.results import FileVerdict
 from archlint.engine.gate.context import GateContext
-from archlint.engine.gate.diff.key_edits import HCL_FILES, KeyEdit, edits_in, leaves_in, lines_above
-from archlint.engine.gate.diff.leaves import ComputedValue, KeyedValue
-from archlint.engine.gate.file_coverage.edit_kinds import EditKinds, is_risky, names_selector, steps_of
+from archlint.engine.gate.diff.key_edits import HCL_FILES, edits_in, lines_of, steps_of, values_in
+from archlint.engine.gate.diff.line_values import ComputedValue, lines_above
+from archlint.engine.gate.diff.lines import ChangedFile
+from archlint.engine.gate.file_coverage.edit_kinds import EditKinds, is_risky, names_selector
 from archlint.engine.gate.file_coverage.evaluated_inputs import EvaluatedInputs
 from archlint.engine.gate.file_coverage.unused_files import MODULE_FILES
 from archlint.files.discovery import shown_path
@@ -19,6 +20,8 @@ from archlint.files.inventory import UnreadInput
 from archlint.files.revision import Revision
 from archlint.knowledge.words import word_list
 from archlint.phrases import listed
+from archlint.production.parts import Part
+from archlint.production.value_edits import ValueEdit
 
 _DECLARATIONS = "declarations"
 _MAX_HOPS = 6
@@ -35,7 +38,7 @@ class HarmlessEdits:
         self._file = context.file
         self._inputs = inputs or EvaluatedInputs(())
         self._kinds = EditKinds(cache(self._is_selected), components)
-        self._leaves = cache(lambda path: leaves_in(path, self._file(path).head))
+        self._values = cache(lambda path: values_in(path, self._file(path).head))
 
     def verdict(
         self, path: str, base_parts: Sequence[UnreadInput] = (), head_parts: Sequence[UnreadInput] = ()
@@ -47,14 +50,10 @@ class HarmlessEdits:
         file = self._file(path)
         if not any(file.base) or not any(file.head) or file.base == file.head:
             return None
-        edits = edits_in(path, file)
+        edits = [edit for edit in edits_in(file) if edit.is_single]
         is_read = bool(base_parts or head_parts)
         if is_read and edits:
-            edits = [
-                edit
-                for edit in edits
-                if _is_in(edit.base, base_parts, file.deleted) or _is_in(edit.head, head_parts, file.replaced)
-            ]
+            edits = [edit for edit in edits if _is_in(edit, base_parts, head_parts, file)]
             if not edits:  # the changed lines of these parts are not understood
                 return None
         kinds = self.kinds_of(edits, path, is_read=is_read)
@@ -67,9 +66,9 @@ class HarmlessEdits:
         note = f"the edits that archlint can't evaluate only change {listed(sorted(kinds))}, which no check reads"
         return FileVerdict(shown_path(path), "compared", note=note)
 
-    def kinds_of(self, edits: Sequence[KeyEdit], path: str = "", *, is_read: bool = False) -> set[str] | None:
+    def kinds_of(self, edits: Sequence[ValueEdit], path: str = "", *, is_read: bool = False) -> set[str] | None:
         """Return the kinds of these edits, or None unless all are harmless. `path` is the file that has them."""
-        adds_domain = any(edit.base is None and self._kinds.of(edit) == "domain names" for edit in edits)
+        adds_domain = any(edit.is_added and self._kinds.of(edit) == "domain names" for edit in edits)
         kinds = set()
         for edit in edits:
             kind = self._kind(edit, path, is_read, _MAX_HOPS)
@@ -80,7 +79,7 @@ class HarmlessEdits:
             kinds.add(kind)
         return kinds
 
-    def _kind(self, edit: KeyEdit, path: str, is_read: bool, hops: int) -> str | None:
+    def _kind(self, edit: ValueEdit, path: str, is_read: bool, hops: int) -> str | None:
         """Return the kind of an edit. A variable of Terraform is also classified by the keys that use it."""
         if is_read and self._inputs.keeps_value(path, edit.names):
             return _DECLARATIONS
@@ -100,20 +99,20 @@ class HarmlessEdits:
         unrecognised = (use for (_, use), kind in zip(uses, kinds, strict=True) if kind is None)
         return None if any(map(_has_risky_argument, unrecognised)) else own_kind
 
-    def _uses(self, edit: KeyEdit, path: str) -> Iterator[tuple[str, KeyEdit]]:
+    def _uses(self, edit: ValueEdit, path: str) -> Iterator[tuple[str, ValueEdit]]:
         """Yield the edit of a variable, local or module argument as an edit of each key that uses it, with its file."""
         variable = self._variable_of(edit, path)
         if variable is None:
             return
         reference, inner_keys = variable
         pattern = re.compile(rf"\b{re.escape(reference)}(?![\w-])((?:\.[\w-]+)*)")
-        for use_path, leaf, text in self._expressions_with(reference):
+        for use_path, keys, text in self._expressions_with(reference):
             for match in pattern.finditer(text):
                 selected = match[1].split(".")[1:]
                 if all(key == step for key, step in zip(inner_keys, selected, strict=False)):
-                    yield use_path, edit._replace(keys=(*leaf.keys, *inner_keys[len(selected) :]))
+                    yield use_path, edit._replace(path=(*keys, *inner_keys[len(selected) :]))
 
-    def _variable_of(self, edit: KeyEdit, path: str) -> tuple[str, list[str]] | None:
+    def _variable_of(self, edit: ValueEdit, path: str) -> tuple[str, list[str]] | None:
         """Return the reference to what an edit sets, such as `var.app`, and the edit's keys inside that value."""
         match steps_of(edit):
             case [name, *keys] if path.endswith((".tfvars", ".tfvars.json")):
@@ -127,19 +126,20 @@ class HarmlessEdits:
         return None
 
     def _is_local(self, module: str, path: str) -> bool:
-        sources = (leaf.value for leaf in self._leaves(path) or () if leaf.keys == ("module", module, "source"))
+        sources = (edit.after.value for edit in self._values(path) or () if edit.path == ("module", module, "source"))
         return any(str(source).startswith(".") for source in sources)
 
-    def _expressions_with(self, reference: str) -> Iterator[tuple[str, KeyedValue, str]]:
-        """Yield the file, leaf and text of each HCL expression that may have the reference, in any module."""
+    def _expressions_with(self, reference: str) -> Iterator[tuple[str, Sequence[str], str]]:
+        """Yield the file, keys and text of each HCL expression that may have the reference, in any module."""
         for path in self._deployment_files:
             if not path.endswith(HCL_FILES) or not any(reference in line for line in self._file(path).head):
                 continue
-            # A file that doesn't parse may use it for anything.
-            for leaf in self._leaves(path) or [KeyedValue(("count",), ComputedValue(reference))]:
-                is_validation = leaf.keys[:1] == ("variable",)
-                if isinstance(leaf.value, ComputedValue) and not is_validation:
-                    yield path, leaf, leaf.value.text
+            if self._values(path) is None:  # a file that doesn't parse may use it for anything
+                yield path, ["count"], reference
+            for value in self._values(path) or ():
+                is_validation = value.path[0] == "variable"
+                if isinstance(value.after.value, ComputedValue) and not is_validation:
+                    yield path, value.names, value.after.value.text
 
     def _is_selected(self, labels: str, label: str) -> bool:
         """Return whether a selector in either revision has this label, or a template puts all `labels` into one."""
@@ -159,15 +159,23 @@ class HarmlessEdits:
         return sorted(path for path in paths if path.endswith(word_list("ending of a deployment file")))
 
 
-def _is_in(leaf: KeyedValue | None, parts: Iterable[UnreadInput], changed_lines: Container[int]) -> bool:
+def _is_in(
+    edit: ValueEdit, base_parts: Iterable[UnreadInput], head_parts: Iterable[UnreadInput], file: ChangedFile
+) -> bool:
     """Return whether a value, or a changed key above it, is on the lines of one of these parts."""
-    if leaf is None:
-        return False
-    lines = {*leaf.lines, *(line for line in leaf.headings if line in changed_lines)}
-    return any(part.has_any(lines) for part in parts)
+    above = [outer for outer in edit.ancestors() if outer.parent]
+    base_lines = () if edit.is_added else _own_lines(edit.before, (outer.before for outer in above), file.deleted)
+    head_lines = () if edit.is_deleted else _own_lines(edit.after, (outer.after for outer in above), file.replaced)
+    sides = ((base_parts, base_lines), (head_parts, head_lines))
+    return any(part.has_any(set(lines)) for parts, lines in sides if lines for part in parts)
 
 
-def _has_risky_argument(use: KeyEdit) -> bool:
+def _own_lines(value: Part, above: Iterable[Part], changed: Container[int]) -> list[int]:
+    headings = (section.origin.place.line for section in above)
+    return [*lines_of(value), *(line for line in headings if line in changed)]
+
+
+def _has_risky_argument(use: ValueEdit) -> bool:
     """Return whether a key below the type and labels of an HCL block suggests a setting that a check would read."""
     steps = steps_of(use)
     header_length = {"resource": 3, "data": 3, "module": 2, "output": 2}.get(steps[0], 0)

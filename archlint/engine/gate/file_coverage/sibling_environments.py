@@ -7,8 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from archlint.engine.findings.results import FileVerdict
 from archlint.engine.gate.context import GateContext
-from archlint.engine.gate.diff.key_edits import leaves_in
-from archlint.engine.gate.diff.leaves import Keys
+from archlint.engine.gate.diff.key_edits import steps_of, values_in
 from archlint.engine.gate.diff.lines import ChangedFile
 from archlint.engine.gate.file_coverage.exclude_advice import roles_advice
 from archlint.engine.gate.file_coverage.unread_files import settings_in
@@ -20,7 +19,7 @@ from archlint.importers.selection.signs import environments_in, sign_of_producti
 from archlint.knowledge.words import word_set
 from archlint.records import NamedTuple
 
-_Values = dict[Keys, object]
+_Values = dict[tuple[str, ...], object]
 
 
 class _Siblings(NamedTuple):
@@ -83,12 +82,8 @@ def _may_be_production(name: str, file: ChangedFile) -> bool:
 
 def _has_other_keys(values: _Values, siblings: Iterable[_Values]) -> bool:
     """Return whether a file sets values, but none that a sibling sets. The keys above them may have other names."""
-    own_keys = set(map(_last_name, values))
-    return bool(own_keys) and own_keys.isdisjoint(_last_name(keys) for sibling in siblings for keys in sibling)
-
-
-def _last_name(keys: Keys) -> str:
-    return next((key for key in reversed(keys) if isinstance(key, str)), "")
+    own_keys = {keys[-1:] for keys in values}
+    return bool(own_keys) and own_keys.isdisjoint(keys[-1:] for sibling in siblings for keys in sibling)
 
 
 def _siblings_of(path: str, revision: Revision) -> _Siblings | None:
@@ -127,10 +122,10 @@ def _differing_names(steps: Sequence[str], other_steps: Sequence[str]) -> Iterat
 
 
 def _values_in(path: str, lines: Sequence[str]) -> _Values:
-    return {leaf.keys: leaf.value for leaf in leaves_in(path, lines) or ()}
+    return {tuple(steps_of(edit)): edit.after.value for edit in values_in(path, lines) or ()}
 
 
-def _shared_settings(values: _Values, other: _Values) -> set[Keys]:
+def _shared_settings(values: _Values, other: _Values) -> set[tuple[str, ...]]:
     """Return the keys that have the same number or switch in both files. Names differ in any two environments."""
     same = (keys for keys, value in values.items() if keys in other and other[keys] == value)
     return {keys for keys in same if str(values[keys]).isdigit() or str(values[keys]).lower() in ("true", "false")}

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.priority import LOSS_OF_DATA, is_practice
 from archlint.engine.findings.results import Cause, Report, ReportedFinding
+from archlint.engine.gate.diff.changed_values import values_by_line
 from archlint.engine.suppression.one_cause import AcceptedCauses
 from archlint.plugin import Trait
 from archlint.records import replace
@@ -50,7 +51,7 @@ def _edit_as_cause(finding: ReportedFinding, change: RevisionPair) -> Cause | No
     """Return the key of the one edit that the finding follows from, or None if that is not known."""
     edits = change.with_edits(replace(finding, suppressed=None)).edits
     lines = {(edit.file, edit.line) for edit in edits if edit.file in change.context.changed}
-    lines = {(file, line) for file, line in lines if change.context.file(file).values}
+    lines = {(file, line) for file, line in lines if values_by_line(change.context.file(file))}
     if not lines:
         # A chart value that switches a block off can't be traced, so consider every edited value of the system.
         system_files = change.head.report.scope.sites[finding.system].files
@@ -58,7 +59,7 @@ def _edit_as_cause(finding: ReportedFinding, change: RevisionPair) -> Cause | No
             (file, line)
             for file in change.context.changed
             if file in system_files
-            for line in change.context.file(file).values
+            for line in values_by_line(change.context.file(file))
         }
     if len(lines) != 1:
         return None

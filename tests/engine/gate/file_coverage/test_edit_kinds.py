@@ -16,10 +16,11 @@ DOMAINS = "domain names"
 def kinds(name: str, text: str, old: str, new: str) -> set[str | None]:
     """Return the kinds of the edits that replace `old` with `new` at the `@` of a text."""
     file = ChangedFile.__new__(ChangedFile)
+    file.name = name
     file.base = text.replace("@", old).splitlines()
     file.head = text.replace("@", new).splitlines()
     table = EditKinds(lambda labels, label: label == "selected", {"billing"})
-    return {table.of(edit) for edit in edits_in(name, file)}
+    return {table.of(edit) for edit in edits_in(file) if edit.is_single}
 
 
 FORMS = [
