@@ -471,3 +471,21 @@ def test_a_live_manifest_with_a_pasted_report_is_not_a_broken_compose_file(capsy
     pasted = "  Fix: Set a policy (`restart: always`) for `image: web`.\n    datastores.db.backup: none\n"
     check(f"{LIVE}services:\n  web:\n    owner: us\n{pasted}", capsys, "--fix")
     assert not errors(FILE.read_text())
+
+
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize(
+    ("line", "recorded"),
+    [
+        ("datastores.loans.deployed: elsewhere", "deployed: elsewhere"),
+        ("datastores.loans.deployed: db", "deployed: db"),
+        ("datastores.db.deployed: none", "deployed: none"),
+        ("services.web.misread: [replicas]", "misread: [replicas]"),
+    ],
+)
+def test_a_field_that_directs_the_merge_is_recorded(line, recorded, capsys):
+    Path("compose.yaml").write_text(COMPOSE)
+    findings, _ = check(f"{LIVE}datastores:\n  loans: {{technology: postgresql}}\n{line}\n", capsys, "--fix")
+    assert "MAN002" not in [finding["code"] for finding in findings]
+    assert recorded in FILE.read_text()
+    assert line not in FILE.read_text()

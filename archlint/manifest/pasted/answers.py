@@ -115,7 +115,7 @@ class AnswerRecorder:
         # A manifest that reads deployment files is merged with them, and they may override the answers.
         joined = self._join(answered) if self._join else None
         if joined and self._joined and answered.data != self.manifest.data:
-            _reject_overruled(list(answers), self._joined, joined)
+            _reject_overruled(answers, self._joined, joined)
         if self._write:
             answered = self._write(self.manifest, answered.data or {}, list(answers.values()))
         self.manifest = answered
@@ -294,7 +294,7 @@ def _reject_if_inside_anchor(path: Path, manifest: Document) -> None:
             raise RejectionError(reason, hint)
 
 
-def _reject_overruled(lines: Sequence[PastedLine], before: Document, after: Document) -> None:
+def _reject_overruled(answers: Mapping[PastedLine, PastedAnswer], before: Document, after: Document) -> None:
     """Reject answers that would have no effect once the manifest is merged with its deployment files."""
     assert before.layers is not None
     assert after.layers is not None
@@ -306,11 +306,11 @@ def _reject_overruled(lines: Sequence[PastedLine], before: Document, after: Docu
             reason = f"the deployment files already set `{copy.field}` to {copy.drafted}"
             raise RejectionError(reason, _REMOVE_ONE, copy.path)
     _reject_invalid(after)
-    repeats_imported_value = len(lines) == 1 and bool(new_copies)
+    repeats_imported_value = len(answers) == 1 and bool(new_copies)
     if repeats_imported_value:
         return
-    # If an answer's route finds no value after the merge, the value went to another list item of that name.
-    for line in lines:
-        path = _path_of(line, after.data or {})
-        if value_at(after.data, path) is ABSENT:
+    # A value that the merge loses went to another list item of that name. Outside lists, it was used up: `deployed`.
+    for line, answer in answers.items():
+        is_in_list = any(isinstance(step, int) for step in answer.path)
+        if is_in_list and value_at(after.data, _path_of(line, after.data or {})) is ABSENT:
             raise RejectionError("several entries have this name", "Set the field by hand, and remove this line.")
