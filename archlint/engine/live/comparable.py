@@ -58,6 +58,12 @@ def import_comparable(
     imported = read(sources, choice)
     notes = []
 
+    # Adding or removing a workload must not change the guess of another one's source folder.
+    old, new = (_has_source(side) for side in (base or imported, imported))
+    if old.keys() != new.keys() and any(old[name] != new[name] for name in old if name in new):
+        choice = replace(choice, had_source=tuple(old.items()))
+        imported = read(sources, choice)
+
     # If only one revision has a production environment, read the head again with the environment that the base used.
     before = base and base.inventory
     after = imported.inventory
@@ -68,9 +74,14 @@ def import_comparable(
         )
         imported = read(sources, replace(choice, environment=environment))
         imported = replace(imported, inventory=imported.inventory and replace(imported.inventory, is_chosen=False))
-    if notes:
+    if notes or choice.had_source:
         imported.reads.is_repeatable = False  # the result depends on the base revision too
     return replace(imported, remarks=(*imported.remarks, *(Remark("note", note) for note in notes)))
+
+
+def _has_source(imported: Imported) -> dict[str, bool]:
+    production = imported.production
+    return {program.component: program.component in production.built_here for program in production.programs}
 
 
 def _sources_at_revision(sources: Sequence[SourceRequest], revision: Revision) -> list[SourceRequest]:

@@ -14,7 +14,7 @@ vendored code are skipped.
 - The folder of another workload with the same image, unless that is a stock image such as `python`. An unknown image
   is the same if it is computed from the same inputs.
 - The root, if it has a Dockerfile or a Java build, and the image is named after the project, is filled in by a
-  pipeline, or is the only one left.
+  pipeline, or seems in-house. Of several images that fit one folder, only the likeliest gets it without declaring it.
 
 Wrappers such as `bundle exec`, `npm start` and `su -c` are stripped from the start command. Shell scripts are followed
 through variables, `if`, `case` and functions, and Supervisor is followed to its single program. A remote chart's

@@ -11,6 +11,7 @@ from archlint.files.paths import relative_path
 from archlint.importers.drafting.technologies import is_for_operators, is_from_vendor, of_image
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.applications import dependencies
+from archlint.importers.sources.applications.code import Files
 from archlint.importers.sources.applications.dockerfile import Image, read_image
 from archlint.importers.sources.applications.images import ImageIdentity, SharedImages, image_identity, image_name
 from archlint.importers.sources.applications.texts import FileText
@@ -72,15 +73,75 @@ def _seems_in_house(image: str) -> bool:
     return not slash or is_private or UNKNOWN_TEXT in image or "$" in image or bool(_COMMIT.search(image))
 
 
+def _image_key(program: Program) -> str:
+    """Return a key that is equal for all versions of an image: its path, or the expression that hides its name."""
+    name = image_name(program.image)
+    return posixpath.join(posixpath.dirname(program.image), name) if name else program.image_expression.text
+
+
+def _command_words(program: Program) -> set[str]:
+    arguments = (*(program.entrypoint or ()), *(program.command or ()))
+    return {word for argument in arguments for word in _WORD.findall(argument.text)} - word_set("shell")
+
+
 class Folders:
     def __init__(self, repository: Repository, programs: Sequence[Program]) -> None:
         self._repository = repository
+        self._files = Files(repository)
+        self._had_source = dict(repository.inventory.choice.had_source)
         self._team_programs = list(filter(_is_team_built, programs))
+        self._team_images = {image_name(program.image) for program in self._team_programs} - word_set("stock image")
         self._shared_images = SharedImages(self._team_programs)
         self._shared_sources: dict[tuple[ImageIdentity, _Finder], Source | None] = {}
 
     def of(self, program: Program) -> Source | None:
-        """Return the source that builds a program, or None.
+        """Return the source that builds a program, or None. A guess gives a folder to one image at most."""
+        source = self._likely_source(program)
+        if source is None or self._is_declared(program) or not _is_team_built(program):
+            return source
+        is_owner = self._owners.get(source.folder, _image_key(program)) == _image_key(program)
+        return source if is_owner and self._had_source.get(program.component, True) else None
+
+    @cached_property
+    def _owners(self) -> dict[str, str | None]:
+        """Return, for each folder that fits a program, the key of the image with the best claim. None means a tie."""
+        claims: dict[str, list[tuple[Program, Source]]] = {}
+        for program in self._team_programs:
+            if not program.is_function and (source := self._likely_source(program)):
+                claims.setdefault(source.folder, []).append((program, source))
+        owners = {}
+        for folder, rivals in claims.items():
+            keys = {_image_key(program) for program, _ in rivals}
+            if len(keys) > 1:
+                ranks = [(self._evidence(program, source), _image_key(program)) for program, source in rivals]
+                best, _ = max(ranks)
+                keys = {key for evidence, key in ranks if evidence == best}
+            owners[folder] = keys.pop() if len(keys) == 1 else None
+        return owners
+
+    def _evidence(self, program: Program, source: Source) -> tuple[int, ...]:
+        """Return what ties a program to a source, the strongest first. None of it depends on other programs."""
+        name = image_name(program.image)
+        codes = [self._files.code(source.folder, kind) for kind in self._languages(source.folder) if source.dockerfile]
+        # Both `app.main:app` and `app/main.py` name that file.
+        paths = (path for word in _command_words(program) for path in (word, word.replace(".", "/") + ".py"))
+        return (
+            self._had_source.get(program.component, False),
+            normal(name or program.component) == normal(posixpath.basename(source.folder)),
+            self._is_declared(program),
+            self._is_named_like_project(name),
+            any(self._files.at(source.folder, path) for path in paths),
+            bool(name) and self._repository.pipelines.mention(name),
+            not name,  # a pipeline fills it in
+            sum(any(code.having([variable]) for code in codes) for variable in program.environment.variables),
+            any(project_name in normal(program.image) for project_name in self._project_names),
+        )
+
+    def _is_declared(self, program: Program) -> bool:
+        return image_name(program.image) in self._builds or self._declared_source(program) is not None
+
+    def _likely_source(self, program: Program) -> Source | None:
+        """Return the source that fits a program, or None.
 
         The first of these wins: the user's choice, the program's build, a file that builds its image, a folder of its
         name, the source of another program with the same image, the root.
@@ -144,13 +205,6 @@ class Folders:
             return None
         name = image_name(program.image)
         return self._builds[name] if name in self._builds else self._source_by_name(name or program.component)
-
-    def _root_source(self, program: Program) -> Source | None:
-        """Return the repository's root if it fits as a program's source, or None if the image has its own build."""
-        name = image_name(program.image)
-        if self._has_its_own_tag(program) or name in self._builds:
-            return None
-        return self._source_at_root(program, name)
 
     def _source_of_same_image(self, program: Program, find: _Finder) -> Source | None:
         """Return the source that `find` gives for the programs with the same image, or None if they disagree."""
@@ -224,13 +278,12 @@ class Folders:
         return candidates[0] if len(candidates) == 1 else None
 
     def has_dependency_file(self, folder: str) -> bool:
+        return bool(self._languages(folder))
+
+    def _languages(self, folder: str) -> set[str]:
         requirements_files = self._repository.files_in(posixpath.join(folder, "requirements"))
-        return any(
-            map(
-                dependencies.language_of,
-                (*self._repository.files_in(folder, *dependencies.PATTERNS), *requirements_files),
-            )
-        )
+        paths = (*self._repository.files_in(folder, *dependencies.PATTERNS), *requirements_files)
+        return set(filter(None, map(dependencies.language_of, paths)))
 
     def _production_files(self, *patterns: str) -> list[str]:
         """Return the files with these names, except those that serve another purpose, such as tests and examples."""
@@ -296,35 +349,37 @@ class Folders:
         stage = next(reversed(production_stages or stages), None)
         return replace(root, folder=source.folder, target=stage) if stage else source
 
-    def _source_at_root(self, program: Program, name: str) -> Source | None:
+    def _root_source(self, program: Program) -> Source | None:
         """Return the repository's root as the source of a program, or None.
 
-        It fits the team's only image without another source, one that a pipeline fills in, and one named like the
-        project.
+        It fits an image that may be built here, one that a pipeline fills in, and one named like the project.
         """
+        name = image_name(program.image)
+        if self._has_its_own_tag(program) or name in self._builds:
+            return None
         root = self._repository.folder
         source = self._source_of_build("", root or ".")
         is_unread = not program.image and program.environment.hidden == "file"  # a patch, or a chart that is elsewhere
-        has_other_dockerfile = self._has_its_own_dockerfile(name)
-        needs_no_dockerfile = self._builds_without_dockerfile(program, root)
-        if source is None or is_unread or has_other_dockerfile:
+        if source is None or is_unread or self._dockerfiles_of(name):
             return None
-        is_buildable = source.dockerfile or (needs_no_dockerfile and name)
+        is_buildable = source.dockerfile or (name and self._builds_without_dockerfile(program, root))
         if not is_buildable:
             return None
+        # A job or sidecar needs more than to seem in-house, unless a service runs its image.
+        is_in_house = name in self._team_images and self._may_be_built_here(program, source)
+        is_named_by_pipeline = not name
+        return source if is_named_by_pipeline or is_in_house or self._is_named_like_project(name) else None
+
+    def _is_named_like_project(self, name: str) -> bool:
         normal_name = normal(name)
-        is_named_like_project = any(
+        return any(
             project_name == normal_name or (len(normal_name) > 3 and project_name.endswith(normal_name))
             for project_name in self._project_names
         )
-        is_only_one = self._images_without_source == {name} and self._may_be_built_here(program, source)
-        is_named_by_pipeline = not name
-        return source if is_named_like_project or is_named_by_pipeline or is_only_one else None
 
     def _builds_without_dockerfile(self, program: Program, folder: str) -> bool:
         """Return whether a buildpack can build a folder: it has Java, or a framework that the program configures."""
-        dependency_files = self._repository.files_in(folder, *dependencies.PATTERNS)
-        if "java" in map(dependencies.language_of, dependency_files):
+        if "java" in self._languages(folder):
             return True
         framework_files = (
             _FRAMEWORK_FILE_BY_VARIABLE[name]
@@ -345,11 +400,9 @@ class Folders:
         # Otherwise its command must name a source file, or a word from the Dockerfile or the dependencies.
         paths = [*self._repository.files_in(source.folder, *dependencies.PATTERNS), *filter(None, [source.dockerfile])]
         build_words = {word for path in paths for word in _WORD.findall(FileText(self._repository, path).code)}
-        arguments = (*(program.entrypoint or ()), *(program.command or ()))
-        command_words = {word for argument in arguments for word in _WORD.findall(argument.text)} - word_set("shell")
         return any(
             word in build_words or self._repository.is_file(posixpath.join(source.folder, word))
-            for word in command_words
+            for word in _command_words(program)
         )
 
     @cached_property
@@ -367,10 +420,6 @@ class Folders:
                 names.add(normal(without_version.rpartition("/")[2]))
         return names or {normal(posixpath.basename(self._repository.folder or self._repository.root))}
 
-    def _has_its_own_dockerfile(self, name: str) -> bool:
-        """Return whether a folder named after the image's last word, such as `api` for `shop-api`, has a Dockerfile."""
-        return any(path.lower().endswith(f"/{_last_word(name).lower()}/dockerfile") for path in self._dockerfiles)
-
     def _dockerfiles_of(self, name: str) -> list[str]:
         """Return the Dockerfiles in folders that have an image's name, or its last word."""
         endings = tuple(f"/{folder.lower()}/dockerfile" for folder in (name, _last_word(name)))
@@ -379,13 +428,6 @@ class Folders:
     @cached_property
     def _dockerfiles(self) -> list[str]:
         return [f"/{path}" for path in self._production_files("[Dd]ockerfile")]
-
-    @cached_property
-    def _images_without_source(self) -> set[str]:
-        """Return the names of the team's images that no build, Dockerfile or folder name accounts for."""
-        names = {image_name(program.image) for program in self._team_programs if program.build is None}
-        unbuilt = (name for name in names if name not in self._builds and not self._has_its_own_dockerfile(name))
-        return {name for name in unbuilt if self._source_by_name(name) is None}
 
 
 def _builds_in(documents: Sequence[Part]) -> Iterator[tuple[str, str, str | None, str]]:

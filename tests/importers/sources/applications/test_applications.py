@@ -1320,8 +1320,9 @@ def ingress(name: str, kind: str, annotations: dict[str, str]) -> str:
 
 def test_the_idle_timeout_of_one_ingress_is_not_that_of_another(searched):
     longer = {"alb.ingress.kubernetes.io/load-balancer-attributes": "a=b, idle_timeout.timeout_seconds=120"}
-    other = pod({"image": "shop/IMAGE"}, more=ingress("web", "alb", longer))["deploy/web.yaml"].replace("web", "other")
-    files = pod({}, more=ingress("web", "alb", {})) | {"deploy/other.yaml": other.replace("IMAGE", "web")}
+    other = pod({"image": "IMAGE"}, more=ingress("web", "alb", longer))["deploy/web.yaml"].replace("web", "other")
+    other = other.replace("IMAGE", "registry.example.com/web:1")
+    files = pod({}, more=ingress("web", "alb", {})) | {"deploy/other.yaml": other}
     report = checked(searched, files | python("uvicorn app --timeout-keep-alive 75", "uvicorn"))
     assert [one.path for one in report.findings if one.code == "LAW026"] == ["services.other.idle_timeout"]
 
