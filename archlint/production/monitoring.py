@@ -44,7 +44,7 @@ class Alarm:
 
 @dataclass(frozen=True, slots=True)
 class Monitoring(Generic[R]):
-    """The alarms of one source, with all its `resources` and its dead letter queues that nothing reads.
+    """The alarms of one source, with all its `resources` and its dead letter queues that nothing else uses.
 
     `is_whole` means that no unread file can hold further alarms.
     """

@@ -124,6 +124,8 @@ def _set_aside_lines(contents: Contents) -> Iterator[str]:
         aside = contents.of(*_SET_ASIDE)
         example = f"{'such as ' if len(aside) > 1 else ''}{aside[0].path}"
         yield f"Skipped: {', '.join(named)} ({example})."
+        for entry in [entry for entry in aside if entry.rule == "development-sign"][:3]:
+            yield f"{entry.path} seems to be for development, because {entry.reason}."
     if not contents.has_deployment and (aside := contents.of("other-environment", *_SET_ASIDE)):
         path = _likeliest_production(aside).path
         yield f"If {path} deploys to production, list it under `roles` in the configuration."

@@ -174,7 +174,7 @@ def _no_component_message(sources: Sequence[SourceRequest], imported: Imported) 
     reason = f": {remarks[0].message}" if remarks else "; `archlint import --help` lists the supported formats"
     set_aside = [entry for entry in imported.inventory.entries if entry.role != "deploys"] if imported.inventory else []
     if set_aside and not imported.errors:
-        reason = (
-            f": {set_aside[0].path} was skipped ({set_aside[0].role}). Pass it explicitly, or set its role in `roles`"
-        )
+        entry = next((entry for entry in set_aside if entry.rule == "development-sign"), set_aside[0])
+        why = f"{entry.role}, because {entry.reason}" if entry.reason else entry.role
+        reason = f": {entry.path} was skipped ({why}). Pass it explicitly, or set its role in `roles`"
     return f"no components found in {paths}{reason} (use --allow-empty if this is expected)"

@@ -9,11 +9,13 @@ from archlint.importers.drafting.cloud_addresses import cloud_addresses, may_be_
 from archlint.importers.drafting.draft import Component
 from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.resource_kinds import KINDS
+from archlint.knowledge.words import word_list
 from archlint.production import resources as deployed
 from archlint.production.parts import Origin
 from archlint.production.values import Value
 from archlint.records import dataclass, field
 
+MONITOR = re.compile("|".join(word_list("monitor")), re.IGNORECASE)
 _ARN = re.compile(r"arn:[\w-]+:([\w-]+):([\w-]*):(\w*):(.+)", re.DOTALL)
 _INVOKED = re.compile(r"functions/(arn:[^/]+)/invocations")
 _IDENTIFYING_ATTRIBUTES = (

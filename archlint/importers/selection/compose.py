@@ -27,7 +27,7 @@ FOR_DEVELOPMENT = re.compile(
 )
 DEPLOYMENT_WORDS = word_set("Compose file that deploys")
 _COMPOSE_WORDS = word_set("Compose file")
-_TOOLS = {tool: re.compile("|".join(names)) for tool, names in words_by_kind("image for developers").items()}
+_TOOLS = {tool: re.compile("|".join(names), re.I) for tool, names in words_by_kind("image for developers").items()}
 RELOADING = re.compile(rf"\b(?:{'|'.join(word_list('server for development'))})(?![\w/-])|(?<!\S)--reload(?!\S)")
 _FRAMEWORK_MODE_VARIABLES = word_set("mode of a framework")
 _APPLICATION_MODE_VARIABLES = word_set("mode of an application")
@@ -93,18 +93,31 @@ def is_spare_template(layout: Layout, template: ComposeTemplate) -> bool:
 
 
 def sign_of_development(layout: Layout, project_or_layer: Layer | Project) -> str | None:
-    """Return the first sign that a project or layer is for development, or None. Services with a profile give none."""
+    """Return the deciding sign that a project or layer is for development, or None. Profiled services give none."""
     if _wants_test_or_lower(layout):
         return None
     if isinstance(project_or_layer, Project) and _is_for_environment(layout, project_or_layer):
         return None
-    for service in project_or_layer.services:
-        if service.has_profile:
-            continue
-        sign = next(_signs_of_development(service), None)
-        if sign is not None:
-            return f"'{service.name}' {sign}"
-    return None
+    services = [service for service in project_or_layer.services if not service.has_profile]
+    tools = {service.name: tool for service in services for tool in _TOOLS if _TOOLS[tool].search(service.image)}
+    others = [service for service in services if service.name not in tools]
+    # How the application runs always decides. A tool may be left in production too, so it is weighed: twice if in use.
+    signs = [f"'{service.name}' {sign}" for service in others for sign in _signs_of_development(service)]
+    hosts = {host for service in others for _, value, _ in service.variables for host in re.findall(r"[\w.-]+", value)}
+    if tools and len(tools) + len(hosts & tools.keys()) >= _count_signs_of_production(layout, project_or_layer, others):
+        signs += (f"'{name}' is {tool}" for name, tool in tools.items())
+    return next(iter(signs), None)
+
+
+def _count_signs_of_production(layout: Layout, project: Layer | Project, services: list[ComposeService]) -> int:
+    """Count which of these hold: a stack restarts its applications, pins them, and has a file for development."""
+    products = word_set("packaged product")
+    applications = [app for app in services if _is_application(app) and products.isdisjoint(words_of(app.image))]
+    are_restarted = len(services) > 1 and all(service.survives_a_reboot for service in applications)
+    are_pinned = all(re.search(r":(?!latest$)[^:/]++$", service.image) for service in applications)
+    neighbours = set(layout.files_in(posixpath.dirname(project.path), "*.y*ml")).difference(project.paths)
+    has_overlay = any("-".join(distinctive_words(path)) in word_set("overlay for developers") for path in neighbours)
+    return are_restarted + are_pinned + has_overlay if applications else 0
 
 
 def other_projects(candidates: Candidates[Project]) -> RuleMatches[Project]:
@@ -239,10 +252,9 @@ def _runs_code_in(folder: str, project: Project) -> bool:
 
 def _signs_of_development(service: ComposeService) -> Iterator[str]:
     """Yield a phrase for each sign that a service is set up for development."""
-    yield from (f"is {tool}" for tool, names in _TOOLS.items() if names.search(service.image.lower()))
     if any(map(RELOADING.search, service.commands)):
         yield "runs a development server"
-    if any(map(FOR_DEVELOPMENT.search, service.build)):
+    if any(map(FOR_DEVELOPMENT.search, service.build)) or "devcontainers/" in service.image:
         yield "is built for development"
     if service.mounts_its_source:
         yield "mounts its source code into the container"

@@ -65,7 +65,7 @@ def draft_from(sources: Sources, draft: Draft) -> None:
         entry.subject.lower() for entry in sources.inventory.entries if entry.form.startswith(_TERRAFORM_FORMATS)
     )
     cloud.may_hide_alarms = any(map(_may_define_alarms, modules))
-    draft_resources(cloud, draft)
+    draft_resources(cloud, draft, sources.searched)
     unread = [skipped for skipped in sources.inventory.of("unread") if skipped.form.startswith(_TERRAFORM_FORMATS)]
     if unread and (first := next(iter(cloud), None)) is not None:
         draft.top.add("system.billing.total", "resources that were not read", len(unread), first.origin)

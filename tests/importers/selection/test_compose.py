@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import pytest
 
+from archlint.cli.main import main
 from archlint.importers.drafting.telemetry import is_telemetry
 from archlint.importers.importing import SourceRequest, import_sources
+from archlint.report.inventory import full_lines, what_was_not_read
 from tests.support.deployments.compose import DEPLOYMENT, FOR_DEVELOPERS, WHOLE, replicas
 
 BASE = "services:\n  app: {image: acme/app, ports: ['80:80']}\n"
@@ -183,3 +185,53 @@ def test_an_unread_deployment_replaces_a_project_only_if_it_may_run_its_code(sea
 def test_the_file_named_for_development_is_not_offered_as_production(searched, archlint):
     searched({"vercel.json": "{}", "compose.yml": BASE, "compose-dev.yml": BASE, "compose.override.yml": BASE})
     assert "If compose.yml deploys to production, list it" in archlint("check", "--from", "auto", ".").out
+
+
+RELEASED = "{image: 'acme/app:4.2', restart: always}"
+MOCK = "  login: {image: acme/mock-login}\n"
+MAIL = "  mail: {image: axllent/mailpit}\n"
+USES_MOCK = "{image: 'acme/app:4.2', restart: always, environment: {LOGIN_URL: 'http://login:80'}}"
+IS_MOCK = "'login' is a stand-in for another service"
+
+
+@pytest.mark.parametrize(
+    ("app", "tools", "neighbour", "sign"),
+    [
+        (RELEASED, MOCK, "", None),
+        (RELEASED, MAIL, "", None),
+        (RELEASED, MOCK + MAIL, "", IS_MOCK),
+        (RELEASED, MOCK + MAIL, "compose.development.yml", None),
+        (RELEASED, MOCK + MAIL, "compose.test.yml", IS_MOCK),
+        (USES_MOCK, MOCK, "", IS_MOCK),
+        (USES_MOCK, MOCK, "compose.local.yml", None),
+        ("{build: ., restart: always}", MOCK, "", IS_MOCK),
+        ("{build: ., restart: always}", MOCK, "compose.dev.yml", None),
+        ("{build: .}", MOCK, "compose.dev.yml", IS_MOCK),
+        ("{image: 'acme/app:latest', restart: always}", MOCK, "", IS_MOCK),
+        ("{image: 'postgres:17', restart: always}", MOCK, "compose.dev.yml", IS_MOCK),
+        ("{image: 'quay.io/keycloak/keycloak:26.0', restart: always}", MOCK, "", IS_MOCK),
+        (RELEASED, "  ide: {image: 'mcr.microsoft.com/devcontainers/go:1'}\n", "", "'ide' is built for development"),
+        (
+            "{image: 'acme/app:4.2', restart: always, command: npm run dev}",
+            MOCK,
+            "compose.dev.yml",
+            "'app' runs a development server",
+        ),
+    ],
+)
+def test_tools_are_weighed_against_the_signs_of_production(searched, app, tools, neighbour, sign):
+    files = {"compose.yaml": f"services:\n  app: {app}\n  db: {{image: postgres}}\n{tools}"}
+    if neighbour:
+        files[neighbour] = "services:\n  app: {restart: 'no'}\n"
+    imported = searched(files)
+    assert bool(imported.components) == (sign is None)
+    for lines in (what_was_not_read(imported.inventory), full_lines(imported.inventory)):
+        reasons = [line for line in lines if "for development, because" in line]
+        assert reasons == [f"compose.yaml seems to be for development, because {sign}."] * bool(sign)
+
+
+def test_the_error_for_a_folder_without_components_names_the_sign(tmp_path, monkeypatch, capsys):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "compose.yaml").write_text(BASE + MOCK)
+    assert main(["check", "--from", "auto", "."]) == 2
+    assert IS_MOCK in "".join(capsys.readouterr())

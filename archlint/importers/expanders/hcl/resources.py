@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 
 from archlint.importers.drafting.resource_kinds import KINDS, canonical
-from archlint.importers.drafting.resources import ALIKE_BY, PHYSICAL_NAMES, Cloud, Resource
+from archlint.importers.drafting.resources import ALIKE_BY, MONITOR, PHYSICAL_NAMES, Cloud, Resource
 from archlint.importers.drafting.task_definitions import TASK_DEFINITION, link_task_lookup
 from archlint.importers.expanders.hcl.addresses import address_of
 from archlint.importers.expanders.hcl.counts import place_of_count
@@ -19,6 +19,7 @@ from archlint.importers.expanders.hcl.language.syntax import Block, Expression, 
 from archlint.importers.expanders.hcl.language.values import GAP, NOT_KNOWN, Lazy, OpenMap, Unknown, Value
 from archlint.importers.expanders.hcl.naming import NameSources, names_of
 from archlint.importers.expanders.hcl.providers import dotted
+from archlint.importers.expanders.hcl.undrafted import is_undrafted
 from archlint.production import values as cloud_values
 from archlint.production.certainty import Guess
 from archlint.production.identity import NOWHERE, Address, Step
@@ -94,6 +95,8 @@ def is_needed(instance: Instance) -> bool:
     """Return whether an importer of clouds or of Kubernetes reads this type of resource or data source."""
     if instance.block.type == "data":
         return instance.type in (*_POLICY_AND_IMAGE_SOURCES, TASK_DEFINITION) or canonical(instance.type) in _LOOKED_UP
+    if MONITOR.search(instance.type) and not is_undrafted(instance.type):
+        return True
     return instance.type.startswith(_CLOUDS) or instance.type.endswith("kafka_topic") or is_for_cluster(instance.type)
 
 

@@ -2,14 +2,18 @@
 
 from __future__ import annotations
 
+import json
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
+from fnmatch import fnmatchcase
 
-from archlint.importers.drafting.resources import Cloud, Resource
+from archlint.importers.drafting.resources import MONITOR, Cloud, Resource
+from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.cloud.topics import ALARMS, ONLY_NAME_QUEUES, dead_letter, has_managed_key
+from archlint.knowledge.words import word_list
 from archlint.manifest.fast_path.specs import spec_of
 from archlint.production.monitoring import Alarm, Monitoring, Series
-from archlint.production.values import Value
+from archlint.production.values import Value, plain
 
 _FILTERS = ("aws_cloudwatch_log_metric_filter", "AWS::Logs::MetricFilter")
 _SCALING = ("aws_autoscaling_policy", "aws_appautoscaling_policy")
@@ -34,7 +38,7 @@ _BOUNDS = {
 _WATCHED = {"QueueName": "aws_sqs_queue", "DBInstanceIdentifier": "aws_db_instance"}
 
 
-def monitoring_of(cloud: Cloud) -> Monitoring[Resource] | None:
+def monitoring_of(cloud: Cloud, repositories: Sequence[Repository]) -> Monitoring[Resource] | None:
     """Return the CloudWatch alarms and the resources that they may watch.
 
     Returns None if the files have no alarms: the monitoring is then elsewhere.
@@ -45,12 +49,36 @@ def monitoring_of(cloud: Cloud) -> Monitoring[Resource] | None:
     # A dead-letter queue is unconsumed if only resources that can't read from it refer to it.
     users = (other for other in cloud if not other.type.startswith((*ONLY_NAME_QUEUES, "aws_sns_topic_subscription")))
     unconsumed_ids = cloud.dead_letters - {id for other in users for id in other.body.targets()}
+    unconsumed = [queue for queue in cloud.of("aws_sqs_queue") if queue.id in unconsumed_ids]
+    patterns = _names_in_monitors(cloud, repositories) if unconsumed else set()
     return Monitoring(
         alarms=tuple(_read_alarm(resource, filters, cloud) for resource in alarms),
         resources=tuple(cloud),
-        dead_letters=tuple(queue for queue in cloud.of("aws_sqs_queue") if queue.id in unconsumed_ids),
+        dead_letters=tuple(queue for queue in unconsumed if not _is_named_by(patterns, queue)),
         is_whole=not cloud.may_hide_alarms and all(alarm.is_complete and alarm.is_counted for alarm in alarms),
     )
+
+
+def _names_in_monitors(cloud: Cloud, repositories: Sequence[Repository]) -> set[str]:
+    """Return the words, wildcards and resource ids in other monitors, such as Datadog's or Prometheus rules."""
+    monitors = [resource.body.part for resource in cloud if MONITOR.search(resource.type)]
+    texts: list[str] = []
+    for repository in repositories:
+        monitors += (call.values for call in repository.production.inputs if MONITOR.search(str(call.address.modules)))
+        paths = (path for path in repository.named("*.y*ml", "*.json", "*.rules") if not repository.purpose_of(path))
+        files = (file for file in map(repository.file, paths) if file and "AWS::SQS::Queue" not in file.text)
+        texts += (file.text for file in files if re.search("|".join(word_list("file of alert rules")), file.text))
+    texts += (json.dumps(plain(monitor), indent=0) for monitor in monitors)
+    queries = re.sub("|".join(word_list("prose of a monitor")), "", "\n".join(texts).lower())
+    words = re.findall(r"[\w.*-]+", re.sub(r"\.[*+]|%", "*", queries))  # the wildcards of PromQL and NRQL
+    watches_all = re.search("|".join(word_list("query on any queue")), queries)
+    words += (id for monitor in monitors for id in Value(monitor, cloud).targets())
+    return {"*"} if watches_all else {word for word in words if word.strip(".*-")}
+
+
+def _is_named_by(patterns: set[str], queue: Resource) -> bool:
+    name = str(plain(queue.get("name", "queue_name").part)).lower()
+    return queue.id in patterns or any(fnmatchcase(name, pattern) for pattern in patterns)
 
 
 def _read_alarm(resource: Resource, filters: Mapping[str, list[Value]], cloud: Cloud) -> Alarm:

@@ -10,6 +10,7 @@ from archlint.importers.drafting.notes import first_subjects
 from archlint.importers.drafting.resource_kinds import KINDS, NETWORK_KINDS, is_worth_a_note
 from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.drafting.verdicts import state_alarms
+from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.cloud import (
     access,
     aws_alarms,
@@ -62,7 +63,7 @@ _VERSION_ATTRIBUTES = frozenset(
 )
 
 
-def draft_resources(cloud: Cloud, draft: Draft, further: Relating | None = None) -> None:
+def draft_resources(cloud: Cloud, draft: Draft, searched: list[Repository], further: Relating | None = None) -> None:
     """Write the components, fields and edges of all cloud resources into the draft.
 
     `further` adds the relations that only one source, such as CloudFormation, has.
@@ -76,7 +77,7 @@ def draft_resources(cloud: Cloud, draft: Draft, further: Relating | None = None)
     aws_entries.open_to_clients(cloud, draft)
     aws_entries.state_timeouts(cloud)
 
-    if (monitoring := aws_alarms.monitoring_of(cloud)) is not None:
+    if (monitoring := aws_alarms.monitoring_of(cloud, searched)) is not None:
         draft.production.monitoring.append(monitoring)
         state_alarms(draft, AlarmVerdicts(monitoring))
     state_ceilings(cloud)

@@ -81,7 +81,7 @@ def draft_from(sources: Sources, draft: Draft) -> None:
         skip_unexpanded_parts(template, sources)
         note_values_from_other_stacks(template, draft)
     _leave_out_helpers(cloud, draft)
-    draft_resources(cloud, draft, serverless.relate)
+    draft_resources(cloud, draft, sources.searched, serverless.relate)
 
 
 def _address_of(template: Template, path: str, name: str) -> Address:

@@ -181,6 +181,71 @@ def test_only_an_alarm_that_works_watches_dead_letters(found, text, expected):
     says(found("main.tf", SHOP + text, "OPS080", "OPS120"), expected)
 
 
+WORK_ALARM = alarm(DEPTH, 'QueueName = "work"')
+MONITORS = [
+    block("datadog_monitor", "it", 'query = "max(last_5m):max:aws.sqs.visible{queuename:QUEUE} > 0"'),
+    block("datadog_monitor", "it", 'for_each = toset(["QUEUE"])', 'query = "queuename:${each.key}"'),
+    block("newrelic_nrql_alert_condition", "it", "nrql {", "query = \"FROM Queue WHERE entityName = 'QUEUE'\"", "}"),
+    block("signalfx_detector", "it", "program_text = \"data('Visible', filter=filter('QueueName', 'QUEUE'))\""),
+    block("grafana_rule_group", "it", "rule {", 'model = jsonencode({ dimensions = { QueueName = "QUEUE" } })', "}"),
+    block("pagerduty_event_orchestration_router", "it", "expression = \"event.source matches 'QUEUE'\""),
+    'module "datadog" {\n source = "git::https://example.com/checks.git"\n targets = ["QUEUE"]\n}\n',
+]
+QUEUE_NAMES = [
+    ("failed", None),
+    ("${aws_sqs_queue.failed.name}", None),
+    ("${aws_sqs_queue.failed.arn}", None),
+    ("fail*", None),
+    ("failed-mail", "but has no alert"),
+    ("mail_failed", "but has no alert"),
+    ("${aws_sqs_queue.work.name}", "but has no alert"),
+]
+
+
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize("monitor", MONITORS, ids=lambda monitor: monitor.split('"')[1])
+@pytest.mark.parametrize(("name", "expected"), QUEUE_NAMES)
+def test_a_monitor_of_another_provider_watches_the_queue_that_it_names(found, monitor, name, expected):
+    says(found("main.tf", SHOP + WORK_ALARM + monitor.replace("QUEUE", name), "OPS080"), expected)
+
+
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        (block("datadog_monitor", "it", 'query = "max:aws.sqs.visible{*} by {queuename} > 0"'), None),
+        (block("datadog_monitor", "it", 'query = "max:aws.sqs.visible{queuename:${var.hidden}} > 0"'), None),
+        (block("datadog_monitor", "it", 'query = "avg:cpu{*} * 2 > 1"', 'message = "It failed"'), "but has no alert"),
+        (block("datadog_dashboard", "it", "query = aws_sqs_queue.failed.name"), "but has no alert"),
+    ],
+)
+def test_only_the_query_of_a_monitor_counts(found, text, expected):
+    says(found("main.tf", SHOP + WORK_ALARM + text, "OPS080"), expected)
+
+
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize(
+    ("selector", "expected"),
+    [('="failed"', None), ('=~"fail.*"', None), ('="failed-mail"', "but has no alert")],
+)
+def test_a_prometheus_rule_watches_the_queue_that_it_names(found, tmp_path, selector, expected):
+    rule = f"  - alert: failed\n    # not failed\n    expr: aws_sqs_visible{{queue_name{selector}}} > 0\n"
+    (tmp_path / "rules.yml").write_text(f"groups:\n- name: queues\n  rules:\n{rule}")
+    says(found("main.tf", SHOP + WORK_ALARM, "OPS080"), expected)
+
+
+@pytest.mark.parametrize(("name", "expected"), [("Failed", None), ("Failed-Mail", "but has no alert")])
+def test_a_monitor_in_a_stack_watches_the_queue_that_it_names(found, name, expected):
+    text = f"""\
+Resources:
+  Failed: {{Type: AWS::SQS::Queue, Properties: {{QueueName: Failed}}}}
+  Work: {{Type: AWS::SQS::Queue, Properties: {{RedrivePolicy: {{deadLetterTargetArn: !GetAtt Failed.Arn}}}}}}
+  Busy: {{Type: AWS::CloudWatch::Alarm, Properties: {{Namespace: AWS/EC2, MetricName: CPUUtilization}}}}
+  Full: {{Type: Datadog::Monitors::Monitor, Properties: {{Type: metric alert, Query: "queuename:{name.lower()}"}}}}
+"""
+    says(found("template.yaml", text, "OPS080"), expected)
+
+
 SCALES = "alarm_actions = [aws_autoscaling_policy.up.arn]\nthreshold ="
 OTHERS = "".join(alarm(ERRORS, BALANCER, name=f"other{at}") for at in range(3))
 
