@@ -24,6 +24,8 @@ class NeededIgnore:
     reason: str = PLACEHOLDER
     hidden: tuple[str, ...] = ()
     """The rule and message of each finding it is for that only appears once another one is suppressed."""
+    waiver: str = ""
+    """For a finding that got worse: the entry for `waivers` in `file` that takes the place of a comment."""
 
     @property
     def comment(self) -> str:
@@ -49,13 +51,13 @@ class NeededIgnore:
 
 def merge_ignores(ignores: Sequence[NeededIgnore]) -> tuple[NeededIgnore, ...]:
     """Return one ignore for each place, with the selectors of all that go there."""
-    lines = {(ignore.file, ignore.line) for ignore in ignores if not ignore.subject}
+    lines = {(ignore.file, ignore.line) for ignore in ignores if not ignore.subject and not ignore.waiver}
     groups: dict[NeededIgnore, list[NeededIgnore]] = {}
     for ignore in ignores:
         # An ignore with a subject can go anywhere, so it joins a comment that its line needs anyway.
         if (ignore.file, ignore.line) in lines:
             place = replace(ignore, selectors=(), subject="", hidden=())
-        elif ignore.source_mark:
+        elif ignore.source_mark or ignore.waiver:
             place = replace(ignore, selectors=(), hidden=())
         else:
             place = NeededIgnore((), subject=ignore.subject)
@@ -73,7 +75,12 @@ def _hidden_findings(ignores: Sequence[NeededIgnore]) -> tuple[str, ...]:
 
 
 def suggest_ignores(ignores: Sequence[NeededIgnore]) -> str:
-    """Return where to write these ignores and what else they suppress, or "" if there are none."""
-    comments = ", and ".join(f"this {ignore.where}: `{ignore.comment}`" for ignore in ignores)
+    """Return where to write these ignores and waivers and what else they suppress, or "" if there are none."""
+    steps = [f"this {ignore.where}: `{ignore.comment}`" for ignore in ignores if not ignore.waiver]
+    level = "" if steps else " at its current level"
+    waivers = [ignore for ignore in ignores if ignore.waiver]
+    for file in dict.fromkeys(ignore.file for ignore in waivers):
+        entries = " and ".join(f"`- {ignore.waiver}`" for ignore in waivers if ignore.file == file)
+        steps.append(f"this under `waivers` in {file}: {entries}")
     hidden = "".join(f" This also suppresses {finding}." for finding in _hidden_findings(ignores))
-    return f"To suppress it, add {comments}.{hidden}" if comments else ""
+    return f"To suppress it{level}, add {', and '.join(steps)}.{hidden}" if steps else ""

@@ -21,8 +21,9 @@ def explained(finding: ReportedFinding, new_findings: NewFindings) -> ReportedFi
     if new_findings.has_new_harm(finding):
         finding = _with_new_harm(finding, new_findings)
     is_blocking = finding.suppressed is None and finding.severity >= WARNING
-    if is_blocking and (documented := documented_risks_of(change)) is not None:
-        finding = documented.explained(finding)
+    is_explained = is_blocking or new_findings.is_worsened_by_peaks(finding)
+    if is_explained and (documented := documented_risks_of(change)) is not None:
+        finding = documented.explained(finding) if is_blocking else documented.with_peaks(finding)
     return finding
 
 

@@ -62,7 +62,7 @@ def summarise(head: HeadFindings, report: Report) -> ChangeSummary:
 
 def _as_documented(finding: ReportedFinding, change: RevisionPair) -> ReportedFinding:
     """Return a documented finding as reports show it: unsuppressed, and with the edits that reveal it."""
-    shown = replace(finding, suppressed=None)
+    shown = replace(finding, suppressed=None, needed_ignores=())
     # `matching` copies a first manifest and measurements into the base, so their findings have no edit to show.
     has_edits = finding.severity >= WARNING and not change.matching.existed_before(finding)
     return change.with_edits(shown) if has_edits else shown
@@ -82,7 +82,8 @@ def _is_suppressed_and_worse(finding: ReportedFinding, new_findings: NewFindings
     if suppression.at is not None:
         return False
     base_finding = new_findings.change.matching.base_finding_of.get(finding.fingerprint)
-    return base_finding is not None and is_worse_for_gate(finding, base_finding) and new_findings.is_new(finding)
+    is_worse = base_finding is not None and is_worse_for_gate(finding, base_finding)
+    return is_worse and (new_findings.is_new(finding) or new_findings.is_worsened_by_peaks(finding))
 
 
 def _unchecked_findings(change: RevisionPair) -> Iterator[UncheckedFinding]:

@@ -62,7 +62,7 @@ def with_unselected_as_advice(report: Report, selectors: Sequence[str], registry
         selected = list(filter(is_selected, finding.replaces))
         worst = max(selected, key=lambda replaced: replaced.severity, default=None)
         if worst is None or worst.severity < min(finding.severity, WARNING):
-            return replace(finding, fails_at_most=None, needed_ignores=(), waiver_advice=())
+            return replace(finding, fails_at_most=None, needed_ignores=())
         remark = f"This isn't advice, because it also covers {worst.selector}"
         return replace(finding, fails_at_most=worst.severity, remarks=(*finding.remarks, remark))
 

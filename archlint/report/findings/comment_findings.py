@@ -219,10 +219,10 @@ class Findings:
 
 def _single_line_ignore(finding: ReportedFinding) -> NeededIgnore | None:
     """Return the finding's ignore if one comment above a line is all that it needs."""
-    if len(finding.needed_ignores) != 1 or finding.waiver_advice:
+    if len(finding.needed_ignores) != 1:
         return None
     (ignore,) = finding.needed_ignores
-    if ignore.subject:  # it names its subject, so it isn't tied to a line
+    if ignore.subject or ignore.waiver:  # neither is tied to a line
         return None
     if ignore.hidden:  # it also covers findings that only appear once this one is suppressed
         return None

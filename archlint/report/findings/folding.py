@@ -156,7 +156,6 @@ def _with_others(fold: Fold) -> ReportedFinding:
         similar=fold.others,
         edits=tuple(edits.values()),
         needed_ignores=tuple(dict.fromkeys(ignore for member in members for ignore in member.needed_ignores)),
-        waiver_advice=tuple(dict.fromkeys(sentence for member in members for sentence in member.waiver_advice)),
     )
 
 

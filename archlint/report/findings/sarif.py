@@ -14,7 +14,7 @@ from archlint.engine.reporting.causes import merge_repeats
 from archlint.manifest.text.reader import Document, read
 from archlint.report.findings.changed_files import unchecked_file_lines
 from archlint.report.findings.code_notes import change_note_lines
-from archlint.report.findings.gate_summary import caution_line
+from archlint.report.findings.gate_summary import caution_line, documented_findings, documented_line
 from archlint.report.findings.json_report import json_number
 from archlint.report.findings.notes import advice, reasons
 from archlint.report.findings.sarif_rules import LEVELS, ToolComponents, components_of
@@ -55,11 +55,13 @@ def render(report: Report, options: RenderOptions) -> str:
 def _invocation(report: Report, components: ToolComponents) -> Object:
     """Return the SARIF invocation: whether the run succeeded, with its faults and notes."""
     cautions = report.since.cautions if report.since else ()
+    documented = map(documented_line, documented_findings(report.since) if report.since else ())
     return {
         "executionSuccessful": not report.faults,
         "toolExecutionNotifications": [
             *(_fault_notification(fault, components) for fault in report.faults),
             *({"level": "warning", "message": {"text": _escape_links(line)}} for line in unchecked_file_lines(report)),
+            *({"level": "warning", "message": {"text": _escape_links(line)}} for line in documented),
             *({"level": "note", "message": {"text": _escape_links(line)}} for line in change_note_lines(report)),
             *({"level": "note", "message": {"text": note}} for note in all_notes(report)),
             *({"level": "note", "message": {"text": _escape_links(caution_line(caution))}} for caution in cautions),

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from archlint.engine.findings.needed_ignores import NeededIgnore
 from archlint.engine.findings.results import EvidenceRow, ReportedAlternative
 from archlint.engine.reporting.alternatives import alternatives_of
 from archlint.fix import Precaution, join_alternatives
@@ -54,11 +55,12 @@ def blocks(report, format: str, columns: int = 100) -> list[list[str]]:
     ],
 )
 def test_each_alternative_has_its_own_line(make_finding, make_report, format, texts, expected):
+    waiver = NeededIgnore(("ABC001",), "a.yaml", waiver="x")
     finding = make_finding(
-        alternatives=plugin_alternatives(join_alternatives(texts)), path="", waiver_advice=("Write x.",)
+        alternatives=plugin_alternatives(join_alternatives(texts)), path="", needed_ignores=(waiver,)
     )
     (block,) = blocks(make_report(finding), format)
-    assert block[4:] == [*expected, "  Write x."]
+    assert block[4:] == [*expected, "  To suppress it at its current level, add this under `waivers` in a.yaml: `- x`."]
 
 
 def test_a_caution_stays_with_its_alternative_and_reverting_comes_last(make_finding, make_report):

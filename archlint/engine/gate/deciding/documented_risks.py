@@ -1,4 +1,4 @@
-"""Finds the risks that a change only documents, by checking the base commit with its newly declared values."""
+"""Finds the risks that a change only documents, by checking the base commit with its new values and peaks."""
 
 from __future__ import annotations
 
@@ -12,9 +12,11 @@ from archlint.engine.gate.diff.declared_values import (
     newly_declared_values,
     newly_set_fields,
 )
-from archlint.engine.gate.diff.fields import ChangedField
+from archlint.engine.gate.diff.fields import ChangedField, rollback_of
 from archlint.engine.gate.matching.findings import FindingMatches
+from archlint.engine.running.worse import has_worsened
 from archlint.phrases import listed
+from archlint.plugin import WARNING
 from archlint.production.blind_spots import how_to_paste
 from archlint.records import replace
 
@@ -22,12 +24,14 @@ if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
     from archlint.engine.gate.matching.systems import SystemPair
     from archlint.engine.gate.revision_pair import RevisionPair
+    from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
 
 _ATTEMPTS = ("retries", "attempts")
+_MAX_PEAK_GROWTH = 2
 
 
 class DocumentedRisks:
-    """The findings that follow from newly declared values. Its diffs start from the documented base."""
+    """The findings that follow from new values or updated peaks. Its diffs start from the documented base."""
 
     def __init__(self, change: RevisionPair) -> None:
         self._change = change
@@ -39,7 +43,33 @@ class DocumentedRisks:
 
     def __contains__(self, finding: ReportedFinding) -> bool:
         """Return whether the base has the finding too, once it gets the values that the change only documents."""
-        return self._existed_with(self._documenting_values, finding)
+        return self._existed_with(self._documenting_values, finding) or self.is_worsened_by_peaks(finding)
+
+    def is_worsened_by_peaks(self, finding: ReportedFinding) -> bool:
+        """Return whether the base has the finding at this severity, and only updated peaks make it worse."""
+        if not self._updated_peaks or finding.severity < WARNING:
+            return False
+        with_old_peaks = self._matching_with(self._documenting_values) or self._change.matching
+        base = with_old_peaks.base_finding_of.get(finding.fingerprint)
+        if base is None or base.severity < finding.severity or with_old_peaks.existed_before(finding):
+            return False
+        # A waiver's `at` is a limit that a team has chosen, so it holds whatever the cause is.
+        if base.suppressed and has_worsened(finding.exposure, base.suppressed.at):
+            return False
+        if not self._existed_with((*self._documenting_values, *self._updated_peaks), finding):
+            return False
+        # The tolerance grows with the peaks, so the other edits must also pass on their own.
+        trial = self._head_with_old_peaks
+        in_trial = self._change.match(trial, self._change.head).base_finding_of.get(finding.fingerprint)
+        return in_trial is None or self._change.match(with_old_peaks.pairing.base, trial).existed_before(in_trial)
+
+    def with_peaks(self, finding: ReportedFinding) -> ReportedFinding:
+        """Return a finding that updated peaks make worse, with a remark that names their old and new values."""
+        lines = {(edit.file, edit.line) for edit in self._change.with_edits(replace(finding, suppressed=None)).edits}
+        causes = [peak for peak in self._updated_peaks if peak.either.snapshot.line_of(peak.either.path) in lines]
+        peaks = causes or self._updated_peaks
+        rises = [f"'{peak.route[1]}' rises from {peak.base.text} to {peak.either.text}" for peak in peaks if peak.base]
+        return replace(finding, remarks=(f"It is worse because the peak of {listed(rises)}", *finding.remarks))
 
     def newly_declared_in(self, pair: SystemPair) -> list[ChangedField]:
         """Return a system's newly set values whose code and deployment settings are unchanged.
@@ -85,6 +115,17 @@ class DocumentedRisks:
         return tuple(value for pair in pairs for value in (*self.newly_declared_in(pair), *newly_declared_links(pair)))
 
     @cached_property
+    def _updated_peaks(self) -> dict[ChangedField, SystemPair]:
+        """Map each flow's peak that at most doubles to its system, if the author could suppress findings anyway."""
+        pairs = self._changes if self._request.allow_new_ignores else ()
+        return {field: pair for pair in pairs for field in self._changes[pair] if _is_updated_peak(field)}
+
+    @cached_property
+    def _head_with_old_peaks(self) -> RevisionSnapshot:
+        rewrites = [rollback_of(peak, pair) for peak, pair in self._updated_peaks.items()]
+        return self._change.head_with(rewrites) or self._change.head
+
+    @cached_property
     def _co_edited_files(self) -> dict[SystemPair, dict[ChangedField, str]]:
         """Map each system's newly set values to the file whose code or setting changes with them, or to ""."""
         return {pair: self._find_co_edited_files(pair) for pair in self._changes}
@@ -124,6 +165,17 @@ class DocumentedRisks:
         """Check the base with these values written into it, and match its findings with the head's."""
         base = self._change.base_with(list(as_base_rewrites(values)))
         return self._change.match(base, self._change.head) if base else None
+
+
+def _is_updated_peak(field: ChangedField) -> bool:
+    """Return whether the edit raises the peak of an existing flow to at most double."""
+    base = field.base.value if field.base else None
+    head = field.head.value if field.head else None
+    is_peak = field.route[0] == "flows" and field.route[2:] == ("peak",)
+    if not is_peak or not isinstance(base, int | float) or not isinstance(head, int | float):
+        return False
+    # Rates per second are rounded, so `400/min` is slightly more than twice `200/min`.
+    return 0 < base < head and round(head / base, 9) <= _MAX_PEAK_GROWTH
 
 
 def _attempts_in(field: ChangedField) -> Iterator[ChangedField]:

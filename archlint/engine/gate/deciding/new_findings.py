@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
-from archlint.engine.gate.deciding.reasons import NotNewReason, why_not_new
+from archlint.engine.gate.deciding.reasons import NotNewReason, documented_risks_of, why_not_new
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.suppression.worsened_findings import AcceptedLevel
 from archlint.plugin import WARNING
@@ -62,6 +62,11 @@ class NewFindings:
         """Return whether the finding passes because the change only documents it."""
         reason = self.why_not_new(finding)
         return reason is not None and reason.is_documented
+
+    def is_worsened_by_peaks(self, finding: ReportedFinding) -> bool:
+        """Return whether the finding is worse, but passes because the change only updates peaks."""
+        documented = documented_risks_of(self.change) if self.is_documented(finding) else None
+        return documented is not None and documented.is_worsened_by_peaks(finding)
 
     def among(self, report: Report) -> list[ReportedFinding]:
         """Return the report's unsuppressed findings that are new, without manifest errors."""

@@ -103,14 +103,14 @@ def _is_only_documented(finding: ReportedFinding, change: RevisionPair) -> bool:
 
 
 def _follows_from_declared_values(finding: ReportedFinding, change: RevisionPair) -> bool:
-    """Return whether the finding only appears because the change declares fields that were unset."""
+    """Return whether the finding only follows from fields that were unset, or from updated peaks."""
     # A new safeguard is a newly declared value too, but what remains after it is a partial fix.
     # It is left to `_is_left_by_repair`, so that the report shows the fix.
     return finding in (documented_risks_of(change) or ()) and not _is_left_by_repair(finding, change)
 
 
 def documented_risks_of(change: RevisionPair) -> DocumentedRisks | None:
-    """Return the existing risks that newly set manifest fields only reveal, or None if no manifest is edited."""
+    """Return the existing risks that manifest edits only document, or None if no manifest is edited."""
     if not change.edits.pairs_with_edited_manifest:
         return None
     from archlint.engine.gate.deciding.documented_risks import DocumentedRisks

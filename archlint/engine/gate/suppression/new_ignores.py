@@ -7,27 +7,33 @@ or waiver holds only for the change that adds it.
 
 from __future__ import annotations
 
+import datetime
 import os
 import re
 from collections.abc import Iterable, Iterator
 from functools import cached_property
 from typing import TYPE_CHECKING
 
+from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.needed_ignores import PLACEHOLDER, NeededIgnore
 from archlint.engine.findings.results import EvidenceRow, ReportedFinding, Suppressed
 from archlint.engine.findings.sites import Site
+from archlint.engine.gate.matching.finding_keys import is_worse_for_gate
 from archlint.engine.gate.suppression.diff import SuppressionDiff
 from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS
 from archlint.engine.running.worse import has_worsened
 from archlint.engine.suppression.admission import not_counted_row
+from archlint.engine.suppression.worsened_findings import exposure_text
 from archlint.manifest.text.credentials import without_credentials
 from archlint.plugin import Trait
 from archlint.records import dataclass, replace
 
 if TYPE_CHECKING:
     from archlint.engine.gate.revision_pair import RevisionPair
+    from archlint.system.elements import System
 
+_ADVISED_TERM = datetime.timedelta(days=90)
 _WITHOUT_IGNORE_COMMENTS = (".json", ".jsonc", ".bicep", ".bicepparam", ".xml")
 _WITHOUT_HASH_COMMENTS = (*_WITHOUT_IGNORE_COMMENTS, ".js", ".ts", ".go", ".java", ".cs")
 """An ignore in any changed file may name a finding in one of these."""
@@ -69,9 +75,11 @@ class ChangeSuppressions:
             yield not_counted_row("ignored", "not-exact" if self._request.allow_new_ignores else "not-allowed")
 
     def needed_ignore(self, finding: ReportedFinding) -> NeededIgnore | None:
-        """Return the ignore that would suppress a new finding, or None if no ignore can."""
+        """Return the ignore or waiver that would suppress a new finding, or None if no ignore can."""
         if not self._request.allow_new_ignores or not self._can_be_ignored(finding):
             return None
+        if waiver := self._waiver_for_worse(finding):
+            return waiver
         # An ignore that names its subject may go in any changed file, so it needs no line.
         if finding.code in self._codes_of_change_checks or self._has_no_own_line(finding):
             line = 0 if finding.is_removed else finding.place.line
@@ -79,6 +87,20 @@ class ChangeSuppressions:
         if takes_no_comment(finding):
             return NeededIgnore((finding.selector,), subject=_name_in_its_file(finding))
         return NeededIgnore((finding.selector,), *self._line_for_ignore(finding))
+
+    def _waiver_for_worse(self, finding: ReportedFinding) -> NeededIgnore | None:
+        """Return the waiver for a finding that got worse, if it has a level to record and a manifest to hold it."""
+        base = self._change.matching.base_finding_of.get(finding.fingerprint)
+        if base is None or finding.exposure is None or not is_worse_for_gate(finding, base):
+            return None
+        head = self._change.matching.pair(finding.system).head
+        is_in_other_system = finding.elsewhere and not finding.ignorable_at
+        names_one_element = len(route_steps(finding.path)) > 1  # or else a new waiver doesn't count
+        if is_in_other_system or not names_one_element or not (head and head.is_written and head.system):
+            return None
+        site = self._change.head.report.scope.sites[finding.system]
+        environment = (site.production or "production") if site.other_productions else ""
+        return needed_waiver(finding, head.system, finding.path, self._request.today, environment)
 
     def _can_be_ignored(self, finding: ReportedFinding) -> bool:
         if finding.code in MANIFEST_ERRORS:
@@ -171,6 +193,22 @@ class ChangeSuppressions:
                 environments = tuple(waiver.get("productions", ()))
                 checks = (str(waiver["check"]),)
                 yield _NewSuppression(checks, text, suppression, snapshot.document.name, (), environments)
+
+
+def needed_waiver(
+    finding: ReportedFinding, system: System, route: str, today: datetime.date, environment: str = ""
+) -> NeededIgnore:
+    """Return the waiver at a route of the system that accepts the finding as it is now, and no worse."""
+    from archlint.manifest.text.writing import scalar
+
+    fields = [f"check: {finding.selector}", f"path: {scalar(route)}"]
+    if finding.exposure is not None:
+        fields.append(f"at: {exposure_text(finding.exposure)}")
+    if environment:
+        fields.append(f"productions: [{scalar(environment)}]")
+    fields += [f"owner: {scalar(system.spec.owner or system.name)}", f"until: {today + _ADVISED_TERM}"]
+    waiver = "{" + ", ".join((*fields, f"reason: {PLACEHOLDER}")) + "}"
+    return NeededIgnore((finding.selector,), system.document.name, waiver=waiver)
 
 
 def _owner_of(file: str, site: Site, sites: Iterable[Site]) -> Site:

@@ -5,7 +5,7 @@ That run also shows what the suppressed findings had replaced. So the ignores of
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container, Iterable, Iterator, Sequence
+from collections.abc import Callable, Container, Iterator, Sequence
 
 from archlint.engine.findings.needed_ignores import PLACEHOLDER, NeededIgnore, merge_ignores
 from archlint.engine.findings.priority import by_urgency
@@ -48,7 +48,7 @@ def with_needed_ignores(report: Report, suppressors: Sequence[Suppressor], ignor
             return finding
         risks = _with_hidden(finding, blocking)
         needed = tuple(filter(None, (ignores.get(risk.fingerprint) for risk in risks)))
-        return replace(finding, needed_ignores=needed, waiver_advice=_waiver_advice(risks))
+        return replace(finding, needed_ignores=needed)
 
     return replace(report, findings=tuple(map(with_ignores, report.findings)))
 
@@ -61,9 +61,9 @@ def _fewest_ignores(
     ignored_causes = AcceptedCauses()
     # Root causes come first, so that their ignores can cover their consequences.
     for finding in sorted(blocking, key=lambda finding: (finding.is_consequence, by_urgency(finding))):
-        if finding.waiver_advice:  # it needs a waiver instead
-            continue
-        if covering := next(ignored_causes.covering(finding), None):
+        if finding.needed_ignores:  # it is in another system, and has got its waiver there
+            (ignores[finding.fingerprint],) = finding.needed_ignores
+        elif covering := next(ignored_causes.covering(finding), None):
             ignores[finding.fingerprint] = ignores[covering.fingerprint]
         elif ignore := ignore_for(finding):
             if not ignore.subject and (reason := reason_for_all(finding, blocking)):
@@ -72,7 +72,8 @@ def _fewest_ignores(
                 # The user hasn't seen this finding yet, so the ignore says what it is for.
                 ignore = replace(ignore, hidden=(f"{finding.selector}: {finding.message}",))
             ignores[finding.fingerprint] = ignore
-            ignored_causes.add(replace(finding, suppressed=replace(_SUGGESTED_IGNORE, reason=ignore.reason)))
+            suppression = replace(_SUGGESTED_IGNORE, by="waiver" if ignore.waiver else "inline", reason=ignore.reason)
+            ignored_causes.add(replace(finding, suppressed=suppression))
     return ignores
 
 
@@ -94,14 +95,9 @@ def with_hints(report: Report) -> Report:
 
     def with_hint(finding: ReportedFinding) -> ReportedFinding:
         if finding.suppressed or id(finding) in repeat_ids:
-            return replace(finding, needed_ignores=(), waiver_advice=())
+            return replace(finding, needed_ignores=())
         group = (finding, *repeats.get(id(finding), ()))
         ignores = merge_ignores([ignore for member in group for ignore in member.needed_ignores])
-        return replace(finding, needed_ignores=ignores, waiver_advice=_waiver_advice(group))
+        return replace(finding, needed_ignores=ignores)
 
     return replace(report, findings=tuple(map(with_hint, report.findings)))
-
-
-def _waiver_advice(findings: Iterable[ReportedFinding]) -> tuple[str, ...]:
-    blocking = (finding for finding in findings if finding.severity >= WARNING)
-    return tuple(dict.fromkeys(sentence for finding in blocking for sentence in finding.waiver_advice))

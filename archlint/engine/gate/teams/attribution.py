@@ -8,13 +8,14 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.between_systems import link_towards, routes_around, subject_of
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.findings.places import place_of_field
+from archlint.engine.findings.places import place_of_field, route_of
 from archlint.engine.findings.results import Edit, RelatedPlace, Report, ReportedFinding, Suppressed
 from archlint.engine.gate.attribution.rollback_advice import advise_rollback
 from archlint.engine.gate.matching.finding_keys import has_less_exposure, is_worse_for_gate
 from archlint.engine.gate.suppression.diff import SuppressionDiff
+from archlint.engine.gate.suppression.new_ignores import needed_waiver
 from archlint.engine.gate.teams.broken_references import broken_by_change, reference_of, removal_edits
-from archlint.engine.gate.teams.own_waivers import advise_waiver, find_suppressing_waiver
+from archlint.engine.gate.teams.own_waivers import find_suppressing_waiver
 from archlint.engine.suppression.ignore_syntax import written_ignores
 from archlint.engine.suppression.marking import with_findings
 from archlint.engine.teams.moving import is_their_own_matter, moved, remark_on_other_teams, with_other_teams
@@ -269,7 +270,8 @@ class CrossSystemAttribution:
             base_finding is not None and base_finding.severity >= WARNING and is_worse_for_gate(finding, base_finding)
         )
         if element is not None and (has_grown or self._outgrows_a_waiver(finding)):
-            return replace(finding, waiver_advice=(advise_waiver(finding, element, change.context.request.today),))
+            waiver = needed_waiver(finding, element.system, route_of(element), change.context.request.today)
+            return replace(finding, needed_ignores=(waiver,))
         return self._apply_existing_ignore(finding)
 
     def _apply_existing_ignore(self, finding: ReportedFinding) -> ReportedFinding:

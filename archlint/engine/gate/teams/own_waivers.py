@@ -1,25 +1,18 @@
-"""Applies the waivers with which the author of a change accepts a risk in another system, and advises one."""
+"""Applies the waivers with which the author of a change accepts a risk in another system."""
 
 from __future__ import annotations
 
-import datetime
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.findings.needed_ignores import PLACEHOLDER
-from archlint.engine.findings.places import route_of
 from archlint.engine.gate.suppression.diff import SuppressionDiff
 from archlint.engine.suppression.waivers import waiver_as_suppression
-from archlint.engine.suppression.worsened_findings import exposure_text
 from archlint.engine.teams.own_suppressions import waivers_of
-from archlint.manifest.text.writing import scalar
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding, Suppressed
     from archlint.engine.gate.revision_pair import RevisionPair
     from archlint.system.elements import Element
-
-_ADVISED_TERM = datetime.timedelta(days=90)
 
 
 def find_suppressing_waiver(
@@ -42,14 +35,3 @@ def find_suppressing_waiver(
         elif waiver.spec.at is not None or not is_worse:
             return waiver_as_suppression(waiver)
     return None
-
-
-def advise_waiver(finding: ReportedFinding, way: Element, today: datetime.date) -> str:
-    """Return the sentence with the waiver that accepts the finding as it is now, and no worse."""
-    system = way.system
-    fields = [f"check: {finding.selector}", f"path: {scalar(route_of(way))}"]
-    if finding.exposure is not None:
-        fields.append(f"at: {exposure_text(finding.exposure)}")
-    fields += [f"owner: {scalar(system.spec.owner or system.name)}", f"until: {today + _ADVISED_TERM}"]
-    waiver = "{" + ", ".join((*fields, f"reason: {PLACEHOLDER}")) + "}"
-    return f"To suppress it at its current level, add this under `waivers` in {system.document.name}: `- {waiver}`."

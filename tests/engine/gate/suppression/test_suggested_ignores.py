@@ -179,3 +179,14 @@ def test_what_is_hidden_in_another_system_is_accepted_at_the_own_edit(gate):
     assert any("LAW130" in comment and file == MANIFEST for file, _, comment in hints(stop))
     paste(stop)
     assert gate(ALLOW, "--others", "../company") == []
+
+
+@pytest.mark.tier("ci", one_in=32)
+@pytest.mark.parametrize("case", [case for case in RISKY if "peak: " in parts_of(case.manifest)[0]], ids=str)
+def test_the_printed_waivers_and_ignores_accept_ten_times_the_load(stops, case):
+    _, files = revisions_of(case)
+    commit(files)
+    write({MANIFEST: re.sub(r"(peak: \d+)", r"\g<1>0", files[MANIFEST])})
+    today = ("--today", str(case.today))
+    paste(stops(*today))
+    assert set(codes(stops(*today))) <= NOT_IGNORABLE
