@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from enum import StrEnum
 
-from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Fields, Part
+from archlint.production.parts import UNKNOWN_TEXT, Fields, Part, Unknown
 from archlint.production.values import Value
 
 GUESS = "x-archlint-guess"
@@ -36,7 +36,7 @@ def _is_raw_value_certain(value: object) -> bool:
         return not value.is_open and all(map(_is_raw_value_certain, value.values()))
     if isinstance(value, list):
         return all(map(_is_raw_value_certain, value))
-    return value is not UNKNOWN and not (isinstance(value, str) and UNKNOWN_TEXT in value)
+    return not isinstance(value, Unknown) and not (isinstance(value, str) and UNKNOWN_TEXT in value)
 
 
 def is_whole(items: Part) -> bool:

@@ -12,6 +12,7 @@ if TYPE_CHECKING:  # each run imports this module
     from archlint.production.parts import Origin
 
 KUBERNETES, COMPOSE, TERRAFORM, CLOUDFORMATION = "kubernetes", "compose", "terraform", "cloudformation"
+PROJECT_NAME = "COMPOSE_PROJECT_NAME"
 
 Key = int | str | None
 """The key of an instance, from `count` or `for_each`."""

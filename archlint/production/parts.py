@@ -9,9 +9,9 @@ no number and no items, and everything below it is unknown too.
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from functools import cached_property
-from typing import Any, TypeVar
+from typing import Any, Self, TypeVar
 
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Place
@@ -24,18 +24,32 @@ Entry = tuple[str | int, Any, "SourceFile", Span, Span]
 """What a `Part` is made of: name, value, file, the span to point at and that of the value. For walks of large trees."""
 
 
+@dataclass(frozen=True, slots=True)
 class Unknown:
-    """The type of `UNKNOWN`."""
+    """The type of `UNKNOWN`. All unknown values are equal, whatever their `gaps`."""
 
-    __slots__ = ()
-
-    def __repr__(self) -> str:
-        return "UNKNOWN"
+    gaps: tuple[str, ...] = field(default=(), compare=False)
 
 
 UNKNOWN = Unknown()
 UNKNOWN_TEXT = "x0unknown0x"
 """The marker for an unknown piece inside a text. It is a valid name, so it passes through templates and YAML."""
+
+
+class PartlyKnown(str):
+    """A text with the identities of its pieces that are `UNKNOWN_TEXT`, or only assumed."""
+
+    gaps: tuple[str, ...]
+
+    def __new__(cls, text: str, gaps: Iterable[str] = ()) -> Self:
+        made = super().__new__(cls, text)
+        made.gaps = tuple(gaps)
+        return made
+
+
+def gaps_of(*values: object) -> tuple[str, ...]:
+    """Return the identity of each unknown piece of these scalars that has one, such as its variable's name."""
+    return tuple(gap for value in values for gap in getattr(value, "gaps", ()))
 
 
 class SourceError(Exception):
@@ -275,7 +289,7 @@ class Part:
             span = value.values_at[key]
             return Part(self.file, value[key], pointed_at(value[key], span), span, key)
         # An open mapping, such as a patch, shows only some of its keys.
-        is_unknown = value is UNKNOWN or (isinstance(value, Fields) and value.is_open)
+        is_unknown = isinstance(value, Unknown) or (isinstance(value, Fields) and value.is_open)
         return Part(self.file, UNKNOWN if is_unknown else None, self._span, self._value_span, key)
 
     def written_key(self, key: str) -> Origin:
@@ -340,7 +354,7 @@ class Part:
 
     @property
     def is_unknown(self) -> bool:
-        return self.value is UNKNOWN
+        return isinstance(self.value, Unknown)
 
     @property
     def is_mapping(self) -> bool:

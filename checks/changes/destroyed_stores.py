@@ -24,7 +24,7 @@ def store_destroyed(change: Change[Object | Resource] | EditedField, revisions: 
       to `for_each`)
     - an attribute change that forces replacement, such as a different KMS key, region or project. A newly added
       attribute counts if its default is known
-    - a PersistentVolumeClaim, StatefulSet or Compose volume whose name or namespace changes
+    - a PersistentVolumeClaim, StatefulSet or Compose data mount whose name, namespace or host folder changes
     - a disk that shrinks
     - in a manifest, a new `partition_key` on a table whose key can't be changed
 

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator, Sequence
 
 from archlint.plugin import quantity
-from archlint.production.parts import UNKNOWN_TEXT, Part
+from archlint.production.identity import Move
+from archlint.production.parts import UNKNOWN_TEXT, Part, PartlyKnown, gaps_of
 from archlint.production.resources import Resource
 from archlint.production.values import Value, plain
 
@@ -22,23 +24,38 @@ def differs(old: Part, new: Part) -> bool:
     return _differs(_comparable_value(old), _comparable_value(new))
 
 
-def is_undecided(old: Part, new: Part) -> bool:
-    """Return whether the value has an unknown part on exactly one side.
+def is_undecided(old: Part, new: Part, moves: Sequence[Move] = ()) -> bool:
+    """Return whether an unknown piece, or the text around one, is edited. A resource that `moves` stays the same."""
+    return sorted(_unknown_texts(old, moves)) != sorted(_unknown_texts(new, moves))
 
-    A value that is unknown on both sides counts as not edited.
-    """
-    return (UNKNOWN_TEXT in str(plain(old))) != (UNKNOWN_TEXT in str(plain(new)))
+
+def _unknown_texts(part: Part, moves: Sequence[Move]) -> Iterator[str]:
+    """Yield each text in the value that has unknown pieces, followed by their identities."""
+    for inner in (*part.values(), *part.each()):
+        yield from _unknown_texts(inner, moves)
+    if isinstance(text := plain(part), str) and (UNKNOWN_TEXT in text or gaps_of(part.value)):
+        text = " ".join((text, *gaps_of(part.value)))
+        for move in moves:
+            text = text.replace(f" {move.old.block}.", f" {(move.new or move.old).block}.")
+        yield text
 
 
 def _comparable_value(part: Part) -> object:
     """Return the part as plain data. A mapping that may have more keys than are known becomes unknown."""
     if part.is_mapping:
         return UNKNOWN_TEXT if part.value.is_open else {key: _comparable_value(inner) for key, inner in part.items()}
-    return [_comparable_value(item) for item in part.each()] if part.is_list else plain(part)
+    if part.is_list:
+        return [_comparable_value(item) for item in part.each()]
+    return PartlyKnown(str(plain(part)), gaps) if (gaps := gaps_of(part.value)) else plain(part)
 
 
 def _differs(old: object, new: object) -> bool:
     """Return whether two plain values certainly differ. An unknown part may equal anything."""
+    if (gaps := sorted(gaps_of(old))) and gaps == sorted(gaps_of(new)):
+        # Whatever the same unknown pieces are, they add the same characters to both texts.
+        are_all_identified = str(old).count(UNKNOWN_TEXT) == str(new).count(UNKNOWN_TEXT) <= len(gaps)
+        if are_all_identified and sorted(str(old)) != sorted(str(new)):
+            return True
     if UNKNOWN_TEXT in (old, new) or (old in _EMPTY and new in _EMPTY):
         return False
     if isinstance(old, dict) and isinstance(new, dict):
@@ -46,7 +63,9 @@ def _differs(old: object, new: object) -> bool:
     if isinstance(old, list) and isinstance(new, list):
         return _has_unmatched_item(old, new) or _has_unmatched_item(new, old)
     if isinstance(old, str) and isinstance(new, str):
-        return _texts_differ(old, new)
+        if gaps_of(old) != gaps_of(new):  # a parameter's assumed `production` may be spelled like the other text
+            old, new = (re.sub("production|prd", "prod", text) for text in (old, new))
+        return _texts_differ(str(old), str(new))
     return True
 
 

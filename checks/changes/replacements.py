@@ -12,7 +12,7 @@ from archlint.production.identity import TERRAFORM
 from archlint.production.resources import Resource
 from archlint.production.safeguards import NONE
 from archlint.production.stores import Store
-from archlint.production.values import Value
+from archlint.production.values import Value, plain
 
 _RESTORE_ATTRIBUTES = (
     "snapshot_identifier",
@@ -50,8 +50,8 @@ def replacing_edits(
             yield name, *values
 
 
-def undecided_attributes(old: Resource, new: Resource, store: Store) -> Iterator[str]:
-    """Yield the attributes that may replace or shrink the store, and are known in only one revision."""
+def undecided_attributes(old: Resource, new: Resource, store: Store, revisions: Revisions) -> Iterator[str]:
+    """Yield the attributes that may replace or shrink the store, because an unknown piece of them is edited."""
     for name in (*store.replacing_attributes, *store.sizes):
         values = attribute_values(old, new, name)
         if values is None:
@@ -59,7 +59,7 @@ def undecided_attributes(old: Resource, new: Resource, store: Store) -> Iterator
         before, after = _with_default(old, name, *values)
         # The provider chose the old value, such as a key or a zone, so only the state file shows whether it changes.
         is_first_stated = bool(after and not before) and store.replaced_by.get(name) == "stated"
-        if is_first_stated or is_undecided(before.part, after.part):
+        if is_first_stated or is_undecided(before.part, after.part, revisions.after.moves):
             yield key_in_file(name, before.origin)
 
 
@@ -130,8 +130,8 @@ def _values_differ(before: Value, after: Value, comparison: str) -> bool:
     if comparison != "exact" and not (before and after):
         return False
     if comparison == "loose":
-        spelling = _normalised_spelling(before.text())
-        if spelling and spelling == _normalised_spelling(after.text()):
+        spelling = _normalised_spelling(before)
+        if spelling and spelling == _normalised_spelling(after):
             return False
     # The literal "none" equals an absent or empty value, so only a reference or another text differs from it.
     if before.text() == NONE:
@@ -156,6 +156,6 @@ def _refers_to_another_resource(before: Value, after: Value, revisions: Revision
     return revisions.new_address(old.address) != new.address
 
 
-def _normalised_spelling(text: str | None) -> str:
+def _normalised_spelling(value: Value) -> str:
     """Return the text after the last slash, in lower case and without spaces: `westeurope` for `West Europe`."""
-    return (text or "").rpartition("/")[2].replace(" ", "").lower()
+    return str(plain(value.part) or "").rpartition("/")[2].replace(" ", "").lower()

@@ -78,7 +78,7 @@ def _edited_store_findings(old: Resource, new: Resource, store: Store, revisions
     yield from replaced
     yield from _relocated_store_findings(old, new, store, revisions)
     yield from _shrunk_store_findings(old, new, store)
-    if not replaced and (unknown := list(undecided_attributes(old, new, store))):
+    if not replaced and (unknown := list(undecided_attributes(old, new, store, revisions))):
         raise Unknown(*unknown)
 
 

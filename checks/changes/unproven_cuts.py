@@ -84,7 +84,7 @@ def unproven_cut(change: Revisions | EditedField) -> Iterator[FileFinding]:
     - adding an expiry that applies to all data
     - deleting a scaling rule, alert rule or network path
     - changing or removing a port, queue name or topic name at only one end
-    - changing a database's data directory or major version
+    - changing a database's data directory or major version, or removing or moving a writable mount in Compose
     - removing a service through `count`, `for_each` or a condition, or removing it but keeping its listener
     - adding a second instance of something that may be a scheduler
     - running a backup job much less often
@@ -147,10 +147,23 @@ def _field_finding(field: EditedField) -> FileFinding:
 def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
     from archlint.checks.changes.cuts import cut_by_deletion, cut_values
     from archlint.checks.changes.queue_names import abandoned_queues, half_renames
+    from archlint.checks.changes.volumes import unproven_mount_edit
 
     yield from map(_cut_finding, cut_values(revisions))
     yield from map(_half_rename_finding, half_renames(revisions))
     yield from map(_abandoned_queue_finding, abandoned_queues(revisions))
+    for change in revisions.resources:
+        if (old := change.before) and (edit := unproven_mount_edit(old, change.after, revisions)):
+            yield FileFinding(
+                at=(change.after or old).origin,
+                about=change.address,
+                rule="lost-support",
+                is_removed=change.after is None,
+                summary=f"mount `{old.address.key}` of '{old.label}' {edit}",
+                message=f"The mount `{old.address.key}` of '{old.label}' {edit}. "
+                "That is safe only if the service can still read and write all the files that it needs",
+                remedy=either(_CONFIRM, "Revert the change"),
+            )
     for thing in revisions.deleted:
         if name := cut_by_deletion(thing, revisions):
             yield FileFinding(

@@ -11,9 +11,10 @@ from archlint.plugin import Trait, Unknown, either
 from archlint.production.certainty import is_certain
 from archlint.production.changes import Revisions
 from archlint.production.findings import FileFinding, key_in_file
-from archlint.production.identity import Address
+from archlint.production.identity import PROJECT_NAME, Address
 from archlint.production.naming import name_object
 from archlint.production.objects import Object
+from archlint.production.parts import gaps_of
 from archlint.production.resources import Resource
 from archlint.production.stores import store_at
 
@@ -124,18 +125,38 @@ def _mounting_workload(item: Object, revisions: Revisions) -> Address:
 
 
 def compose_findings(old: Resource, new: Resource, revisions: Revisions) -> Iterator[FileFinding]:
-    """Yield a finding if a Compose service gets another volume in place of its named one, and so starts empty."""
+    """Yield a finding if a Compose service gets another volume or folder for its data, and so starts empty."""
     # Docker doesn't delete a volume that the file no longer mentions.
-    before = old.get("name").part
-    after = new.get("name").part
-    if before and differs(before, after):
-        edit = f"the volume's {edit_of('name', before, after)}" if after else "a bind mount replaces the named volume"
+    if not old.get("name") or not differs(old.get("name").part, new.get("name", "folder").part):
+        return
+    key = "source" if old.get("source") and new.get("source") else "name"
+    before, after = (side.get(key).part for side in (old, new))
+    if differs(before, after):  # an equal `source` in a Compose file that has moved may be deployed as before
+        is_same_kind = bool(old.get("source")) == bool(new.get("source"))
+        edit = f"the volume's {edit_of(key, before, after)}" if is_same_kind else "another type of mount replaces it"
         service = Address(old.address.format, old.address.scope, "service", old.label)
         yield FileFinding(
             at=new.origin,
             summary=f"'{new.label}' will start with an empty volume",
             message=f"'{new.label}' gets a new, empty volume at `{new.address.key}`, because {edit}. "
             f"The data stays in the old volume{describe_dependants(service, revisions)}",
-            quoted=quoted_values("name", before, after) if after else (),
-            remedy=either("Restore the old volume name with `name:`", "Migrate the data first"),
+            quoted=quoted_values(key, before, after) if is_same_kind else (),
+            remedy=either(f"Restore the volume's old `{key}`", "Migrate the data first"),
         )
+
+
+def unproven_mount_edit(old: Resource, new: Resource | None, revisions: Revisions) -> str | None:
+    """Return what happens to a writable Compose mount whose service may lose its content, unless CHG001 reports it."""
+    if old.address.type != "volume" or old.get("read_only"):
+        return None
+    if new is None:
+        service = revisions.new_address(Address(old.address.format, old.address.scope, "service", old.label))
+        remains = any(resource.address == service for resource in revisions.after.resources)
+        return "is removed" if remains and not revisions.is_out_of_sight(old) else None
+    if new.address.key != old.address.key:
+        return f"moves from {old.address.key} to {new.address.key}"
+    before, after = (side.get("name", "folder").part for side in (old, new))
+    spells_out_project = gaps_of(before.value, after.value) == (PROJECT_NAME,)
+    if differs(before, after) or (is_undecided(before, after) and not spells_out_project):
+        return None if any(compose_findings(old, new, revisions)) else "gets another source"
+    return "becomes read-only" if new.get("read_only") else None

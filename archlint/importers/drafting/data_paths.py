@@ -15,6 +15,7 @@ from archlint.records import dataclass
 
 _OFFICIAL_IMAGES = {"postgres": "postgresql", "mysql": "mysql", "mariadb": "mariadb", "mongo": "mongodb"}
 _POSTGRES_HOME = PurePosixPath("/var/lib/postgresql")
+_SHARED_FOLDERS = ("/", "/var", "/var/lib", "/usr", "/usr/share")
 _MAJOR = re.compile(r"\d{1,4}")
 
 
@@ -70,6 +71,12 @@ def _row_for(technology: str, image: str) -> _Row | None:
         if is_listed and (publisher == "*" or publisher in image):
             return _Row(default.format(major=major), variable, flag)
     return None
+
+
+def is_data_path(target: str) -> bool:
+    """Return whether a mount path is the default data directory of some server, or that server's folder around it."""
+    paths = (PurePosixPath(default) for _, _, default, *_ in rows_of("data_paths.tsv"))
+    return target not in _SHARED_FOLDERS and any(path.is_relative_to(target) for path in paths)
 
 
 def mount_that_holds(path: PurePosixPath, targets: Iterable[str]) -> str | None:

@@ -6,7 +6,7 @@ import re
 from typing import Any
 
 from archlint.manifest.text.credentials import holds_credentials
-from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT
+from archlint.production.parts import UNKNOWN_TEXT, Unknown
 
 _PLAIN = re.compile(r"[\w/*(][\w .,:/%+&()*?#@-]*|-1")
 """A name, a number with its unit, a technology with its version, a schedule, or an email address."""
@@ -25,7 +25,7 @@ def may_be_copied(field: str, value: Any) -> bool:
     if isinstance(value, list):
         return all(may_be_copied(field, item) for item in value)
     if not isinstance(value, str):
-        return value is not UNKNOWN
+        return not isinstance(value, Unknown)
     if UNKNOWN_TEXT in value.lower():
         return False
     if field.rpartition(".")[2] == "description":

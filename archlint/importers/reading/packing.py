@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from archlint.production.certainty import Guess
-from archlint.production.parts import UNKNOWN, Entry, Fields, Items, Origin, Part, SourceFile, Span
+from archlint.production.parts import UNKNOWN, Entry, Fields, Items, Origin, Part, SourceFile, Span, Unknown
 from archlint.production.values import Link, LinkedFields, LinkedItems
 
 _LONGEST_WORD = 32
@@ -93,12 +93,12 @@ class Packer:
 
     def _pack_value(self, value: Any, file: SourceFile) -> list[Any]:
         """Return a value that is not a scalar as a tagged list for JSON. Raises LookupError if it is not data."""
-        if value is UNKNOWN:
-            return ["unknown"]
+        if isinstance(value, Unknown):
+            return ["unknown", *value.gaps]
         if isinstance(value, Guess):
             return ["guess", value]
         if isinstance(value, Link):
-            return ["link", value.text, value.targets]
+            return ["link", value.text, value.targets, value.gaps]
         if not isinstance(value, Fields | Items):
             raise LookupError
         if (key := (id(value), file)) in self._packed_at:
@@ -127,12 +127,12 @@ class Packer:
         if kind == "same":
             return self._collections[data[0]]
         if kind == "unknown":
-            return UNKNOWN
+            return Unknown(data) if data else UNKNOWN
         if kind == "guess":
             return Guess(*data)
         if kind == "link":
-            text, targets = data
-            return Link(text, tuple(targets))
+            text, targets, gaps = data
+            return Link(text, tuple(targets), tuple(gaps))
         value = self._unpack_fields(*data) if kind == "fields" else self._unpack_items(*data)
         if isinstance(value, LinkedFields | LinkedItems):
             value.targets = tuple(data[1])

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 
 from archlint.importers.drafting.resource_kinds import KINDS, canonical
+from archlint.importers.expanders.hcl.addresses import address_of
 from archlint.importers.expanders.hcl.instances import Instance
 from archlint.importers.expanders.hcl.language.limits import MAX_NESTING
 from archlint.importers.expanders.hcl.language.values import (
@@ -92,6 +93,19 @@ def provenance_of_arguments(type: str, arguments: Mapping[str, Value], origin: O
 def feeds_of(values: Iterable[Value], origin: Origin, path: Lookup = ()) -> Iterator[Feed]:
     """Return the fingerprints of the values' inputs."""
     return (feed_at(step.origin, step.content) for step in trace(values, origin, path) if step.content)
+
+
+def identify_gaps(value: Value, origin: Origin, depth: int = 0) -> Iterator[str]:
+    """Yield an identity for each unknown piece of a text: the resources that it comes from, and its other inputs."""
+    if not isinstance(value.data, Unknown) or depth > MAX_NESTING:
+        return
+    for piece in value.data.pieces:
+        yield from identify_gaps(piece, origin, depth + 1)
+    if value.data.derivation and not value.data.pieces:
+        steps = list(trace([value], origin))
+        instances = [step.value.data for step in steps if isinstance(step.value.data, Instance)]
+        resources = "".join(f"{address_of(used, '').block}. " for used in instances if used.block.type == "resource")
+        yield resources + feed_at(origin, [step.content for step in steps if step.content]).fingerprint
 
 
 def trace(values: Iterable[Value], origin: Origin, path: Lookup = ()) -> Iterator[TracedValue]:

@@ -18,14 +18,16 @@ from archlint.importers.expanders.hcl.language.limits import LimitError
 from archlint.importers.expanders.hcl.language.syntax import Block, Expression, ListOf, Literal
 from archlint.importers.expanders.hcl.language.values import GAP, NOT_KNOWN, Lazy, OpenMap, Unknown, Value
 from archlint.importers.expanders.hcl.naming import NameSources, names_of
+from archlint.importers.expanders.hcl.provenance import identify_gaps
 from archlint.importers.expanders.hcl.providers import dotted
 from archlint.importers.expanders.hcl.undrafted import is_undrafted
 from archlint.production import values as cloud_values
 from archlint.production.certainty import Guess
 from archlint.production.identity import NOWHERE, Address, Step
 from archlint.production.parts import UNKNOWN, Fields, Items, Origin, Part
+from archlint.production.stores import store_at
 from archlint.production.values import Link
-from archlint.records import dataclass
+from archlint.records import dataclass, replace
 
 _CLOUDS = ("aws_", "google_", "azurerm_", "some_")
 _POLICY = "aws_iam_policy_document"
@@ -118,7 +120,7 @@ def evaluated(
     except LimitError as error:
         budget.exceeded[str(error)] = None
         body = Value(OpenMap())
-    part = as_part(body, instance.origin)
+    part = as_part(body, instance.origin, with_gaps=store_at(address_of(instance, folder)) is not None)
     _record_expressions(part, instance.block)
     _add_defaults(part, instance)
     # A resource without a `project` inherits the provider's.
@@ -166,7 +168,7 @@ def _image_expressions(instance: Instance, body: Value, root: str) -> tuple[str,
     return tuple("" if GAP in text else f"{root} {text}" for text in image_expressions(body, instance.origin))
 
 
-def as_part(value: Value, fallback: Origin, depth: int = 0) -> Part:
+def as_part(value: Value, fallback: Origin, depth: int = 0, *, with_gaps: bool = False) -> Part:
     """Return an HCL value as a Part. `fallback` is the origin for values that have none."""
     origin = value.origin or fallback
     # A JSON text is passed on as the value that it was made from, which has origins.
@@ -178,15 +180,16 @@ def as_part(value: Value, fallback: Origin, depth: int = 0) -> Part:
         fields.is_open = isinstance(data, OpenMap)
         for key, child in data.items():
             if child.data is not None:
-                fields.put(key, as_part(child, origin, depth + 1))
+                fields.put(key, as_part(child, origin, depth + 1, with_gaps=with_gaps))
     elif isinstance(data, list):
         items = Items()
         content = items
         for child in data:
-            items.add(as_part(child, origin, depth + 1))
+            items.add(as_part(child, origin, depth + 1, with_gaps=with_gaps))
     elif isinstance(data, Unknown | Lazy):
         text = data.text if isinstance(data, Unknown) else GAP
-        content = Link(text, value.links) if value.links or text != GAP else UNKNOWN
+        gaps = tuple(identify_gaps(value, origin)) if with_gaps else ()
+        content = Link(text, value.links, gaps) if value.links or text != GAP else replace(UNKNOWN, gaps=gaps)
     elif isinstance(data, str) and value.links:
         content = Link(data, value.links)
     return Part(origin.file, content, (origin.start, origin.end), (origin.start, origin.end))

@@ -122,7 +122,7 @@ class Scope(ModuleEvaluator):
             case "data":
                 return Value(Namespace(lambda type: Value(Namespace(partial(self._evaluate_block, "data", type)))))
             case "terraform" | "tofu":
-                return Value(Namespace(lambda _: self.deployment.environment.workspace))
+                return Value(Namespace(lambda _: self.deployment.environment.workspace.derived("workspace")))
             case "path":
                 module_path = posixpath.relpath(absolute(self.module.folder or ""), absolute(self.folders[0]))
                 return from_plain_data({"module": module_path, "root": ".", "cwd": absolute(self.folders[0])})
@@ -205,7 +205,7 @@ class Scope(ModuleEvaluator):
         is_root_module = not self.calls and not self.is_stand_in
         selects_environment = is_root_module and names_environment(name)
         if default is None and selects_environment:
-            return self.deployment.environment.name
+            return self.deployment.environment.name.derived("var", key=Value(name))
         if self.inputs.is_open:  # unread inputs may set it
             return self._unknown_input(name, default).at(block.origin)
         if default is None:
@@ -269,7 +269,7 @@ class Scope(ModuleEvaluator):
             child.is_guess = self.is_guess or read_module is None
         call = ModuleCall(block, (*self.calls, copy), origin, body, source, child, is_missing=read_module is None)
         self._children.setdefault(key, []).append(call)
-        return NOT_KNOWN if child is None else child.outputs
+        return NOT_KNOWN.derived("module", Value(copy.label)) if child is None else child.outputs
 
     def _find_module(self, block: Block, copy: BlockCopy, source: Value, origin: Origin) -> Module | None:
         """Return a called module: as `terraform init` installed it, from the repository, or a built-in stand-in."""

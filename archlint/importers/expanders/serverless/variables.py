@@ -11,8 +11,8 @@ from collections.abc import Callable, Iterator, Sequence
 from archlint.importers.expanders.serverless.files import DATA_SUFFIXES
 from archlint.importers.reading.expanded import placed
 from archlint.importers.reading.tokens import is_set_by_pipeline, with_tokens_unknown
-from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Part, SourceError, SourceFile
-from archlint.records import dataclass
+from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Part, PartlyKnown, SourceError, SourceFile, gaps_of
+from archlint.records import dataclass, replace
 
 MAX_STEPS = 200_000
 """The limit for one service of values that are visited, plus hundreds of characters that are written."""
@@ -147,7 +147,7 @@ class Variables:
                 value = self._resolve_source(value.value, place, depth) if is_text else place.with_value(UNKNOWN)
             if value:
                 return value
-        return place.with_value(UNKNOWN)
+        return place.with_value(replace(UNKNOWN, gaps=(sources[0],)))
 
     def _resolve_source(self, source: str, place: Part, depth: int) -> Part:
         """Return the value of one source, such as `self:a.b`. Without a value, the next source is tried."""
@@ -226,7 +226,7 @@ def _joined(pieces: Sequence[Part], place: Part) -> Part:
     has_import = any(piece.is_mapping and piece["Fn::ImportValue"] for piece in pieces)
     # A text with placeholders such as `${Queue.Arn}` is for `Fn::Sub`, which only takes a text.
     if not has_import or "${" in text:
-        return place.with_value(text)
+        return place.with_value(PartlyKnown(text, gaps_of(*(piece.value for piece in pieces))))
     return placed({"Fn::Join": ["", list(pieces)]}, place.origin)
 
 

@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping
 from typing import Any, Protocol
 
 from archlint.importers.reading.tokens import TOKEN
-from archlint.production.parts import UNKNOWN_TEXT, Fields, Items, Origin, Part, Span, Unknown
+from archlint.production.parts import UNKNOWN_TEXT, Fields, Items, Origin, Part, PartlyKnown, Span, Unknown, gaps_of
 from archlint.production.values import Link
 
 UNKNOWN = Link("${?}")
@@ -69,21 +69,23 @@ def function_of(value: Any) -> tuple[str, Any] | None:
 def resolve(value: Any, scope: Scope, depth: int = 0) -> Any:
     """Return the value with its intrinsic functions evaluated. Positions in the file are kept."""
     if depth > MAX_DEPTH or isinstance(value, Unknown):
-        return UNKNOWN
+        return Link(UNKNOWN.text, gaps=gaps_of(value))
     # A pipeline replaces tokens such as `__NAME__` before deploying, so those parts of a text are unknown.
     if isinstance(value, str) and TOKEN.search(value):
         return UNKNOWN if TOKEN.fullmatch(value) else resolve(TOKEN.sub(UNKNOWN_TEXT, value), scope, depth)
-    if isinstance(value, str) and _DYNAMIC_REFERENCE.search(value):
-        value = _DYNAMIC_REFERENCE.sub(UNKNOWN_TEXT, value)
-    if isinstance(value, str) and UNKNOWN_TEXT in value:
-        return Link(value.replace(UNKNOWN_TEXT, UNKNOWN.text))
+    if isinstance(value, str) and (UNKNOWN_TEXT in value or _DYNAMIC_REFERENCE.search(value)):
+        return join_pieces([Link(value.replace(UNKNOWN_TEXT, UNKNOWN.text), gaps=gaps_of(value))], "")
     call = function_of(value)
     if call is not None:
         name, argument = call
         if name in _CONDITION_FUNCTIONS:
             decided = decide(value, scope, depth + 1)
             return UNKNOWN if decided is None else decided
-        return _FUNCTIONS[name](argument, scope, depth + 1)
+        result = _FUNCTIONS[name](argument, scope, depth + 1)
+        if isinstance(result, Link) and result.text == UNKNOWN.text and not result.gaps:
+            # The call identifies its unknown result, in both the short and the long form.
+            return Link(result.text, result.targets, gaps=(re.sub("!|Fn::", "", repr(value)),))
+        return result
     if isinstance(value, Fields):
         return _resolve_mapping(value, scope, depth + 1)
     if isinstance(value, Items):
@@ -190,10 +192,11 @@ def join_pieces(pieces: list[Any], separator: str) -> Any:
             texts.append(str(piece))
         elif piece is not NOTHING:
             texts.append(UNKNOWN.text)
+    gaps = (*gaps_of(*pieces), *_DYNAMIC_REFERENCE.findall(separator.join(texts)))
     text = _DYNAMIC_REFERENCE.sub(UNKNOWN.text, separator.join(texts))
     if len(text) > MAX_TEXT:
         return Link(UNKNOWN.text, tuple(dict.fromkeys(targets)))
-    return Link(text, tuple(dict.fromkeys(targets))) if "${" in text or targets else text
+    return Link(text, tuple(dict.fromkeys(targets)), gaps) if "${" in text or targets else PartlyKnown(text, gaps)
 
 
 def substituted(value: Any, variables: Mapping[str, Any]) -> Any:
@@ -276,7 +279,7 @@ def _evaluate_if(argument: Any, scope: Scope, depth: int) -> Any:
     decided = scope.condition(argument[0])
     if decided is None:
         if_true, if_false = (resolve(choice, scope, depth) for choice in argument[1:])
-        return if_true if if_true == if_false else UNKNOWN
+        return if_true if if_true == if_false and gaps_of(if_true) == gaps_of(if_false) else UNKNOWN
     return resolve(argument[1] if decided else argument[2], scope, depth)
 
 

@@ -21,7 +21,7 @@ from archlint.importers.sources.cloudformation.intrinsics import function_of
 from archlint.importers.sources.cloudformation.template import definition_of, is_template
 from archlint.knowledge.words import word_set
 from archlint.name_words import words_of_name
-from archlint.production.parts import Part, SourceError, SourceFile
+from archlint.production.parts import Part, PartlyKnown, SourceError, SourceFile
 
 FORM = "CloudFormation template"
 Parameters = dict[str, Part]
@@ -220,7 +220,7 @@ def _environment_parameters(repository: Repository, template: Part) -> Parameter
         chosen = default if repository.wanted.matches(default) else repository.choose(choices)
         # Any value is allowed and all known values name environments, so use the wanted one's name.
         if chosen is None and not allowed and environment_names == choices:
-            chosen = repository.wanted.name
+            chosen = PartlyKnown(repository.wanted.name, gaps=[name])
         if chosen is not None:
             parameters[name] = (parameter["Default"] or parameter).with_value(chosen)
     return parameters

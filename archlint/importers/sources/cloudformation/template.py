@@ -89,7 +89,7 @@ class Template:
         if name == "AWS::NoValue":
             return NOTHING
         if name.startswith(_PSEUDO):
-            return UNKNOWN
+            return Link(UNKNOWN.text, gaps=(name,))
         if self.part["Parameters"].is_mapping and name in self.part["Parameters"].value:
             return self._parameter_value(name)
         return self._link_to_resource(name.partition(".")[0])  # SAM has `!Ref Function.Alias` and `!Ref Api.Stage`
@@ -103,7 +103,7 @@ class Template:
         if condition is not None and self.condition(condition) is False:
             return UNKNOWN
         reference = f"{self.id(name)}.{attribute}" if attribute else self.id(name)
-        return Link("${" + reference + "}", (self.id(name),))
+        return Link("${" + reference + "}", (self.id(name),), gaps=(f"{name}.{attribute}",))
 
     def chosen_or_default(self, name: str) -> Part:
         """Return the chosen value of a parameter, or else its default."""
@@ -137,14 +137,14 @@ class Template:
         default = self.chosen_or_default(name)
         type = parameter["Type"].text() or ""
         if parameter["NoEcho"].flag():  # a secret
-            return UNKNOWN
+            return Link(UNKNOWN.text, gaps=(name,))
 
         # An empty value only counts as known if the parameters of a deployment were chosen.
         text = "" if default.value == "" and self._deployment_parameters is not None else default.text()
         if type.startswith("AWS::SSM") and text and text.startswith("/aws/service/"):
             return Link(f"${{{text}}}")  # unknown, but this public SSM path shows the machine image
         if text is None or type.startswith("AWS::SSM") or is_set_by_pipeline(text) or TOKEN.search(text):
-            return UNKNOWN
+            return Link(UNKNOWN.text, gaps=(f"{name} {text}",))
         if type.startswith(("List<", "CommaDelimitedList")):
             origin = default.value_origin
             return list_at_span([word.strip() for word in text.split(",")], (origin.start, origin.end))

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import os
 import posixpath
+import re
 from collections.abc import Iterator, Mapping
 
-from archlint.files.paths import is_absolute, with_slashes
+from archlint.files.paths import with_slashes
 from archlint.importers.drafting.addresses import configured_addresses
+from archlint.importers.drafting.data_paths import is_data_path
 from archlint.importers.drafting.resources import Cloud
 from archlint.importers.reading.expanded import placed
 from archlint.importers.sources.compose.connections import HostDirectory
@@ -15,11 +17,11 @@ from archlint.importers.sources.compose.layers import Layers
 from archlint.importers.sources.compose.mounts import mounted_files
 from archlint.importers.sources.compose.project import Project
 from archlint.importers.sources.compose.service import Service
-from archlint.importers.sources.compose.volumes import volume_of
-from archlint.production.identity import COMPOSE, Address
+from archlint.importers.sources.compose.volumes import Volume, volume_of
+from archlint.production.identity import COMPOSE, PROJECT_NAME, Address
 from archlint.production.inputs import Inputs
 from archlint.production.model import Production, Reference
-from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Origin, Part
+from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Origin, Part, PartlyKnown, gaps_of
 from archlint.production.resources import ComposeService, Resource
 from archlint.production.values import Value
 
@@ -34,6 +36,8 @@ _SETTINGS = (
     "logging",
     "depends_on",
 )
+_SYSTEM_PATH = re.compile(r"/(?:$|(?:proc|sys|dev|run|tmp|var/run|lib/modules|etc/(?:localtime|timezone))(?:/|$))")
+_FILE = re.compile(r"(?:[^/]\.(?!(?:com|org|net|io)$)[a-z]\w{1,9}|/\.env)$")
 
 
 def deployed(
@@ -79,13 +83,12 @@ def _identity(service: Service, image: str) -> Value:
 
 
 def _make_resource(address: Address, body: Mapping[str, object], origin: Origin) -> Resource:
-    value = Value(placed(body, origin), Cloud())
     return Resource(
         id="",
         type=address.type,
         label=address.name,
         scope="",
-        body=value,
+        body=Value(placed(body, origin), Cloud()),
         origin=origin,
         is_complete=True,
         address=address,
@@ -104,7 +107,7 @@ def _scaling(service: Service) -> Part:
 
 
 def _settings(service: Service, project: Project) -> Part:
-    """Return a service's safeguards, limits, ports, mounts and mounted files. Record those files as inputs too."""
+    """Return a service's safeguards, limits, ports and mounted files. Record those files as inputs too."""
     spec = service.spec
     settings = {key: _merge_layers(spec[key]) for key in _SETTINGS if spec[key]}
     if spec["healthcheck"]:
@@ -123,7 +126,6 @@ def _settings(service: Service, project: Project) -> Part:
         for name, variable in service.environment.items()
         if variable.is_inline
     }
-    settings["mounts"] = _mount_paths_by_volume(service, project)
     settings["ports"] = [{"target_port": _target_port(item)} for item in spec["ports"].each()]
 
     for file in mounted_files(service, project.section("configs")):
@@ -131,16 +133,6 @@ def _settings(service: Service, project: Project) -> Part:
         real_path = service.sources.opened.tree.real(file.path or file.name)
         service.sources.inventory.inputs.add(real_path)
     return placed(settings, service.origin)
-
-
-def _mount_paths_by_volume(service: Service, project: Project) -> dict[str, Part]:
-    """Return the mount path of each volume whose name is known. An unknown project prefix is dropped from the name."""
-    paths = {}
-    for path, volume, origin in _volumes(service, project):
-        name = volume.get("name", UNKNOWN_TEXT)
-        if name != UNKNOWN_TEXT:
-            paths[name.removeprefix(f"{UNKNOWN_TEXT}_")] = placed(path, origin)
-    return paths
 
 
 def _health_check(check: Layers) -> object:
@@ -180,21 +172,47 @@ def _hosts(service: Service) -> Iterator[tuple[str, Origin]]:
 
 
 def _volumes(service: Service, project: Project) -> Iterator[tuple[str, dict[str, str], Origin]]:
-    """Yield the mount path, description (Docker name or host folder) and origin of each volume of a service."""
-    # A project without `name` gets the name of the folder in which it is run, which is unknown.
-    declared = project.section("volumes")
-    prefix = project.section("name").known() or UNKNOWN_TEXT
+    """Yield the mount path, description and origin of each named volume and host folder of a service.
+
+    What certainly holds data has a `name`, and other mounts have a `folder`. `source` is a host path as it is written.
+    """
+    mounts = {}
     for item in service.spec["volumes"].each():
-        mount = volume_of(item, project.scope.known)
-        volume = declared[mount.source]
-        is_named_volume = bool(volume.parts)
-        if is_named_volume and mount.target:
-            name = mount.source if volume["external"].known() == "true" else f"{prefix}_{mount.source}"
-            if explicit_name := volume["name"] or volume["external"]["name"]:
-                name = explicit_name.known() or UNKNOWN_TEXT
-            body = {"name": name}
-            if mount.is_read_only:
-                body["read_only"] = "true"
-            yield mount.target, body, item.origin
-        elif mount.target and (mount.is_relative or is_absolute(mount.source)):
-            yield mount.target, {"folder": mount.source}, item.origin
+        mount = volume_of(item, project.scope.deployed_path)
+        mounts[posixpath.normpath(mount.target).replace(UNKNOWN_TEXT, "*")] = mount, item  # the last file wins
+    for target, (mount, item) in mounts.items():
+        body = {"read_only": "true"} if mount.is_read_only else {}
+        if (volume := project.section("volumes")[mount.source]).parts:
+            device = {"source": UNKNOWN_TEXT} if volume.at("driver_opts", "device") else {}  # may be any host folder
+            yield target, {**body, **device, "name": _volume_name(volume, project)}, item.origin
+        elif is_data_path(target) or not (mount.is_read_only or _FILE.search(target)):
+            key = "name" if is_data_path(target) and not mount.is_read_only else "folder"
+            if folder := _host_folder(mount, item, service):
+                source = PartlyKnown(posixpath.normpath(mount.source), gaps_of(folder))
+                yield target, {**body, key: folder, "source": source}, item.origin
+
+
+def _volume_name(volume: Layers, project: Project) -> str:
+    if explicit_name := (volume["name"] or volume["external"]["name"]).last:
+        return project.scope.deployed_path(explicit_name)
+    if volume["external"].known() == "true":
+        return volume.name
+    # A project without `name` gets the name of the folder in which it is run, which is unknown.
+    prefix = project.section("name").known()
+    return f"{prefix}_{volume.name}" if prefix else PartlyKnown(f"{UNKNOWN_TEXT}_{volume.name}", [PROJECT_NAME])
+
+
+def _host_folder(mount: Volume, item: Part, service: Service) -> str | None:
+    """Return the host path of a bind mount, with a final slash. Other mounts, system paths and files have none."""
+    gaps = gaps_of(service.spec.scope.deployed_path(item["source"] or item))
+    path = posixpath.normpath(mount.source)
+    if UNKNOWN_TEXT in path and "/" not in path and not mount.is_relative:  # a folder or a volume's name
+        return PartlyKnown(path, gaps)
+    if mount.is_outside or path.startswith(UNKNOWN_TEXT):
+        return None if _SYSTEM_PATH.match(path) else PartlyKnown(f"{path}/", gaps)
+    is_path = mount.is_relative or "/" in mount.source or item["type"].text() == "bind"
+    path = service.spec.scope.seen_from(item.file, path)
+    if not is_path or service.sources.opened.tree.is_file(os.path.join(os.path.dirname(item.file.path or ""), path)):
+        return None
+    path = posixpath.normpath(posixpath.join(posixpath.dirname(service.sources.path_of(item.file)), path))
+    return PartlyKnown(f"{UNKNOWN_TEXT}/{path}/", ("the checkout's folder", *gaps))

@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping
 
 from archlint.importers.reading.tokens import TOKEN
-from archlint.production.parts import UNKNOWN_TEXT
+from archlint.production.parts import UNKNOWN_TEXT, PartlyKnown
 from archlint.records import dataclass
 
 UNKNOWN = "\u01c0"
@@ -122,4 +122,4 @@ def _end_of_braces(text: str, start: int) -> int:
 
 def program_text(text: Text | None) -> str:
     """Convert a Compose text to a string in which `UNKNOWN_TEXT` marks the unknown parts. None is wholly unknown."""
-    return UNKNOWN_TEXT if text is None else text.value.replace(UNKNOWN, UNKNOWN_TEXT)
+    return UNKNOWN_TEXT if text is None else PartlyKnown(text.value.replace(UNKNOWN, UNKNOWN_TEXT), text.missing)

@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 
 from archlint.files.paths import is_absolute, relative_path, with_slashes
-from archlint.importers.sources.compose.interpolation import Text, interpolate
+from archlint.importers.sources.compose.interpolation import Text, interpolate, program_text
 from archlint.production.parts import Origin, Part, SourceFile
 
 RESET, OVERRIDE = "!reset", "!override"
@@ -57,6 +57,11 @@ class Scope:
         """Return the text of a scalar with its variables filled in; None if it is empty or a variable has no value."""
         text = self.text(part)
         return None if text is None else text.known
+
+    def deployed_path(self, part: Part) -> str:
+        """Return a path or name with production's variables filled in. The developers' variables and `~` are gaps."""
+        variables = {key: value for key, value in self.of(part.file).items() if key not in self.development_variables}
+        return program_text(interpolate(re.sub("^~", "${HOME}", part.text() or ""), variables))
 
 
 class Layers:

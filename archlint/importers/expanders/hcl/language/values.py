@@ -53,7 +53,7 @@ class Unknown:
     options: tuple[Value, ...] = ()
     derivation: Derivation | None = None
     pieces: tuple[Value, ...] = ()
-    """The values that a template concatenated into `text`."""
+    """The values that were concatenated into `text`."""
 
 
 class Lazy(ABC):
@@ -332,8 +332,8 @@ def joined(parts: Iterable[Value], separator: str = "") -> Value:
     check_size(sum(part.size for part in parts) + len(separator) * len(parts) / 16)
     text = separator.join([as_text(part) for part in parts])
     if any(part.is_unknown for part in parts):
-        operands = tuple(parts)
-        unknown = Unknown(text, derivation=Derivation("join", operands), pieces=() if separator else operands)
+        pieces = [piece for part in parts for piece in (Value(separator), part)][1:] if separator else parts
+        unknown = Unknown(text, derivation=Derivation("join", tuple(parts)), pieces=tuple(pieces))
         return Value(unknown, None, links_of(parts))
     return Value(text, None, links_of(parts))
 
