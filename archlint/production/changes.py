@@ -187,8 +187,13 @@ class Revisions:
 
     def _pair_by_content(self, pairing: _Pairing[Resource]) -> None:
         """Pair resources at different addresses by cloud name (`physical`), then by equal settings, then by image."""
+        remaining = {resource.id for resource in self.after.resources}
+
+        def keeps_targets(old: Resource, new: Resource) -> bool:
+            return remaining.intersection(old.body.targets()).issubset(new.body.targets())
+
         pairing.pair(lambda resource: resource.physical and (resource.type, resource.physical), is_renamed=True)
-        pairing.pair(lambda resource: (resource.type, repr(plain(resource.body.part))), is_renamed=True)
+        pairing.pair(lambda resource: (resource.type, repr(plain(resource.body.part))), keeps_targets, is_renamed=True)
         pairing.pair(
             lambda resource: (resource.address.key, resource.get("image").text()) if resource.type == "volume" else None
         )

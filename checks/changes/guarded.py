@@ -14,6 +14,7 @@ from archlint.production.parts import Part
 from archlint.production.resources import Resource
 from archlint.production.safeguards import given_safeguard
 from archlint.production.selectors import selector_of
+from archlint.production.stores import store_at
 from archlint.production.workloads import SCALED, SCALED_OBJECT
 
 BUDGET = "PodDisruptionBudget"
@@ -118,13 +119,18 @@ def may_remain(deleted: Object | Resource, revisions: Revisions) -> bool:
 
 
 def is_replaced(deleted: Object | Resource, revisions: Revisions) -> bool:
-    """Return whether the change adds something of the deleted type. All autoscalers count as one type."""
+    """Return whether the change adds something of the deleted type, for the same stores. Autoscalers are one type."""
     types = (
         _MINIMUM_FIELD_BY_AUTOSCALER.keys()
         if deleted.address.type in _MINIMUM_FIELD_BY_AUTOSCALER
         else {deleted.address.type}
     )
-    return any(change.before is None and change.address.type in types for change in revisions.changes)
+    added = [change.after for change in revisions.changes if change.before is None and change.address.type in types]
+    served = remaining_resources(deleted, revisions) if isinstance(deleted, Resource) else None
+    stores = {resource.id for resource in served or () if store_at(resource.address)}
+    # A successor that refers to nothing may name its store by a text.
+    targets = [set(new.body.targets()) if isinstance(new, Resource) else set() for new in added]
+    return bool(added) and (not all(targets) or stores <= set().union(*targets))
 
 
 def remaining_resources(deleted: Resource, revisions: Revisions) -> list[Resource] | None:
