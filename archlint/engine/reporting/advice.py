@@ -9,7 +9,7 @@ from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.registry.selection import CORE, best_selector_weight
 from archlint.engine.reporting.causes import recount_findings
-from archlint.plugin import WARNING, Trait
+from archlint.plugin import WARNING, Check, Trait
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -44,16 +44,19 @@ def _replaced_by(
         yield from hidden
 
 
+def can_block(finding: ReportedFinding, check: Check | None, selectors: Sequence[str]) -> bool:
+    """Return whether the selectors of `--block` cover a finding of this check."""
+    if check is None or finding.code in MANIFEST_ERRORS:
+        return True
+    applicable = [selector for selector in selectors if selector != CORE or Trait.GUESS not in finding.traits]
+    return best_selector_weight(check, applicable, finding.rule) is not None
+
+
 def with_unselected_as_advice(report: Report, selectors: Sequence[str], registry: Registry) -> Report:
     """Return the report in which only manifest errors and the findings of the selected checks can fail the run."""
-    without_core = [selector for selector in selectors if selector != CORE]
 
     def is_selected(finding: ReportedFinding) -> bool:
-        check = registry.find(finding.code)
-        if check is None or finding.code in MANIFEST_ERRORS:
-            return True
-        applicable = without_core if Trait.GUESS in finding.traits else selectors
-        return best_selector_weight(check, applicable, finding.rule) is not None
+        return can_block(finding, registry.find(finding.code), selectors)
 
     def marked(finding: ReportedFinding) -> ReportedFinding:
         if is_selected(finding):

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.priority import LOSS_OF_DATA
 from archlint.engine.gate.deciding.fixed_findings import FixedFindings
-from archlint.plugin import WARNING, Trait
+from archlint.plugin import WARNING, Check, Trait
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -28,7 +28,8 @@ def without_repeated_findings(report: Report, new_findings: NewFindings) -> Repo
     change = new_findings.change
     reporting = (finding for finding in report.findings if not _has_spread_since_suppressed(finding, new_findings))
     new = [replace(finding, suppressed=None) for finding in reporting if new_findings.is_new(finding)]
-    replaced = _repeated_weakenings(new, lambda finding: change.with_edits(finding).edits)
+    advice = _advice_among(new, report, change.context.request.block)
+    replaced = _repeated_weakenings(new, lambda finding: change.with_edits(finding).edits, advice)
     for kept, repeat in _repeated_lost_consumers(new, change.codes_of_changes):
         replaced[kept.fingerprint] = (*replaced.get(kept.fingerprint, ()), repeat)
     dropped = _repairing_cuts(new, filter(change.analysis(FixedFindings).is_fixed, change.matching.unmatched_base))
@@ -39,6 +40,16 @@ def without_repeated_findings(report: Report, new_findings: NewFindings) -> Repo
         if finding.fingerprint not in dropped
     ]
     return replace(report, findings=tuple(_merge_lost_volumes(remaining, new, change.matching)))
+
+
+def _advice_among(findings: Sequence[ReportedFinding], report: Report, selectors: Sequence[str]) -> set[str]:
+    """Return the fingerprints of the findings that the selectors of `--block` leave out."""
+    if not selectors or not findings:
+        return set()
+    from archlint.engine.reporting.advice import can_block
+
+    checks = {rule.definition.code: rule.definition for rule in report.rules if isinstance(rule.definition, Check)}
+    return {finding.fingerprint for finding in findings if not can_block(finding, checks.get(finding.code), selectors)}
 
 
 def _has_spread_since_suppressed(finding: ReportedFinding, new_findings: NewFindings) -> bool:
@@ -62,7 +73,7 @@ def _repairing_cuts(new: Iterable[ReportedFinding], fixed: Iterable[ReportedFind
 
 
 def _repeated_weakenings(
-    new: Sequence[ReportedFinding], edits_of: Callable[[ReportedFinding], Sequence[Edit]]
+    new: Sequence[ReportedFinding], edits_of: Callable[[ReportedFinding], Sequence[Edit]], advice: set[str]
 ) -> dict[str, tuple[ReportedFinding, ...]]:
     """Return the weakenings and cuts whose edit another of the `new` findings reports, by that one's fingerprint.
 
@@ -82,6 +93,8 @@ def _repeated_weakenings(
         # With several edits it is unclear which caused the finding, so its own line is used.
         lines = _edited_lines(finding, edits if len(edits) == 1 else ())
         others = {fingerprint for line in lines for fingerprint in reporters[line]}
+        if finding.severity < WARNING:  # a cut makes the verdict "Incomplete", which advice in its place wouldn't
+            others -= advice
         for fingerprint in others:
             replaced[fingerprint] = (*replaced.get(fingerprint, ()), finding)
         for line in lines:
@@ -145,11 +158,11 @@ def _merge_lost_volumes(
             yield replace(finding, causes=(*finding.causes, (finding.system, workload.identity, "lost volume")))
 
 
-def _precedence_of_loss(finding: ReportedFinding) -> tuple[bool, bool]:
-    """Return a sort key that puts the findings on the draft first, and then those on a weakened safeguard."""
+def _precedence_of_loss(finding: ReportedFinding) -> tuple[bool, bool, bool]:
+    """Return a sort key: findings that block first, then those on the draft, then those on a weakened safeguard."""
     is_on_draft = finding.address is None  # only findings on deployed objects have an address
     is_weakening = Trait.WEAKENING in finding.traits
-    return not is_on_draft, not is_weakening
+    return finding.severity < WARNING, not is_on_draft, not is_weakening
 
 
 def _is_deleted_claim(finding: ReportedFinding) -> bool:
