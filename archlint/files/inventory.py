@@ -97,6 +97,8 @@ class UnreadInput:
     instance: str = ""
     is_auxiliary: bool = False
     is_secret: bool = False
+    is_modelled: bool = False
+    chart: tuple[str, str] | None = None
 
     @property
     def part_id(self) -> str:

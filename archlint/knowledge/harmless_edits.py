@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from functools import cache
 
 from archlint.knowledge.parsing import rows_of
@@ -27,19 +28,33 @@ def harmless_edits() -> list[HarmlessEdit]:
 
 def has_risky_word(text: str) -> bool:
     """Return whether a name or value suggests a setting that a check would read, such as a timeout or a dependency."""
-    neutral, risky = _word_patterns()
-    return risky.search(neutral.sub("", "_".join(words_of_name(text)))) is not None
+    return rank_of_risk(text) < len(_risks())
+
+
+def rank_of_risk(text: str) -> int:
+    """Return the position of the riskiest row that has a word of the text, or the number of rows if none does."""
+    words = _neutral_phrases().sub("", "_".join(words_of_name(text)))
+    letters = words.replace("_", "")
+    ranks = (rank for rank, risk in enumerate(_risks()) if risk.words.search(words) or risk.letters.search(letters))
+    return next(ranks, len(_risks()))
+
+
+class _Risk(NamedTuple):
+    words: re.Pattern[str]
+    letters: re.Pattern[str]
 
 
 @cache
-def _word_patterns() -> tuple[re.Pattern[str], re.Pattern[str]]:
-    """Return the patterns of the neutral phrases and of the risky words."""
-    rows = rows_of("risky_words.tsv")
-    neutral = [pattern for setting, pattern in rows if setting == "-"]
-    risky = [pattern for setting, pattern in rows if setting != "-"]
-    risky += (pattern for _, pattern in rows_of("related_settings.tsv") if pattern != "-")
-    return _whole_words(neutral), _whole_words(risky)
+def _neutral_phrases() -> re.Pattern[str]:
+    return _whole_words(words for setting, words, _ in rows_of("risky_words.tsv") if setting == "-")
 
 
-def _whole_words(patterns: list[str]) -> re.Pattern[str]:
+@cache
+def _risks() -> list[_Risk]:
+    rows = [(words, letters) for setting, words, letters in rows_of("risky_words.tsv") if setting != "-"]
+    rows.append(("|".join(words for _, words in rows_of("related_settings.tsv") if words != "-"), "-"))
+    return [_Risk(_whole_words([words]), re.compile(letters)) for words, letters in rows]
+
+
+def _whole_words(patterns: Iterable[str]) -> re.Pattern[str]:
     return re.compile(f"(?<![^_])(?:{'|'.join(patterns)})(?![^_])")

@@ -24,6 +24,8 @@ class Inputs:
     """The names of the objects that a release renders."""
     helpers: tuple[SourceFile, ...] = ()
     """The files with the named templates of its chart."""
+    modelled: tuple[str, ...] = ()
+    """The inputs that archlint's model of a well-known module reads."""
 
     @property
     def is_of_service(self) -> bool:

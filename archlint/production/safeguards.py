@@ -20,6 +20,7 @@ OFF = "off"
 SET = "set"
 NONE = "none"
 NOT_KNOWN = "unknown"
+UNSET = "unset"
 
 _EXEMPT = "-"
 _LONGEST_PATH = 200

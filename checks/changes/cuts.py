@@ -140,6 +140,8 @@ def _meets_row_condition(name: str, value: ValueEdit, all_values: Sequence[Value
             return value.section["name"].text() in _persistent_volume_names(value)
         case "unmounted":
             return bool((_item_names(value.before) - _item_names(value.after)) & _persistent_volume_names(value))
+        case "node name":
+            return "rabbitmq" in (value.keys[-1] + str(value.section["image"].text())).lower()
         case "disk place":
             return _has_disks(value)
         case "expiry":

@@ -47,6 +47,7 @@ HARMS = {
     "shutdown": "every deploy interrupts in-flight work",
     "dead letters": "messages that keep failing no longer go to a dead-letter queue",
     "outbox": "a crash between the database write and the publish loses the message",
+    "schema": "the application can drop tables or columns, with their data, when it starts",
     "protection": "one bad deploy can delete it",
 }
 """The harm of weakening each safeguard of knowledge/safeguards.tsv and manifest_edits.tsv."""
@@ -70,6 +71,7 @@ def safeguard_weakened(change: Revisions | EditedField) -> Iterator[FileFinding]
     - deleting a CronJob's `activeDeadlineSeconds`
     - cutting a grace period to a few seconds
     - moving to spot instances
+    - setting a variable that makes Hibernate, TypeORM, Flyway or Liquibase drop or rebuild the schema
 
     It compares the evaluated values of all objects and resources, and the values passed to charts and modules outside
     the repository. A deleted line counts if its default is known. Each edited line gets one warning, or none if another

@@ -18,6 +18,7 @@ from archlint.production.parts import Part
 from archlint.production.resources import Resource
 from archlint.production.safeguards import (
     NONE,
+    UNSET,
     given_safeguard,
     level_of,
     level_of_text,
@@ -205,13 +206,13 @@ def _weakenings_among(address: Address, changed: Iterable[ValueEdit], *, knows_d
     for value in values:
         default = default_of(address.type, ".".join(value.keys)) if knows_defaults else None
         default_level = level_of_text(default.text) if default else None
-        before = level_of(value.before) if value.before else default_level
+        before = level_of(value.before) if value.before else default_level or UNSET
         after = level_of(value.after) if value.after else default_level
         is_deleted = not value.after and after is not None
         if before is None and not is_deleted:  # setting a previously unknown value weakens nothing
             continue
         safeguard = weakened_safeguard((type_of(address), *value.keys), before, after)
-        if safeguard is None:
+        if safeguard is None or (before, after) == (UNSET, None):
             continue
         if after in (NONE, None) and safeguard in added:  # another key provides it now
             continue

@@ -136,7 +136,7 @@ def _files_of_production(draft: JoinedManifest, contents: Contents) -> Iterator[
 
 def _whole_components(draft: JoinedManifest) -> Iterator[str]:
     """Yield the components that are declared on a line which feeds no unread part."""
-    unread = draft.imported.unread_inputs
+    unread = [part for part in draft.imported.unread_inputs if not part.is_modelled]
     for path, origin in draft.finished.origins.items():
         if len(path) == 2 and path[0] in COMPONENT_SECTIONS:
             location = os.path.realpath(origin.file.name) if unread else ""

@@ -45,6 +45,10 @@ class Gap:
     is_auxiliary: bool = False
     """Whether `auxiliary_parts.tsv` lists it. Then only its removal or reduction makes a verdict "Incomplete"."""
     is_secret: bool = False
+    is_modelled: bool = False
+    """Whether a built-in model stands in for it. Then adding or removing it is checked, and only edits count."""
+    chart: tuple[str, str] | None = None
+    """The address and version of the remote chart that it is."""
 
     @classmethod
     def in_lines(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import chain, zip_longest
 from typing import TYPE_CHECKING
 
 from archlint.phrases import as_sentence, first_few
@@ -46,7 +47,8 @@ def short_exclude_step(step: str, report: Report) -> str:
     count = len(report.unread_part_ids)
     if count <= _PARTS_NAMED:
         return as_sentence(step)
-    return f"To stop reporting all {count:,} of these, use the `exclude` line that `--format concise` prints."
+    pointer = f"To stop reporting all {count:,} of these, use the `exclude` line that `--format concise` prints."
+    return f"{pointer} That also hides later risks there." if report.since else pointer
 
 
 def _grouped_lines(verdicts: Sequence[FileVerdict], most: int, most_files: int) -> Iterator[str]:
@@ -55,7 +57,9 @@ def _grouped_lines(verdicts: Sequence[FileVerdict], most: int, most_files: int) 
         by_reason.setdefault((verdict.reason, verdict.advice), []).append(verdict)
     groups = list(by_reason.values())
     for group in groups[:most]:
-        yield unchecked_file_line(group[0], _file_names(group, most_files))
+        keys_by_rank = chain.from_iterable(zip_longest(*(verdict.edited_keys for verdict in group)))
+        keys = tuple(dict.fromkeys(filter(None, keys_by_rank)))
+        yield unchecked_file_line(replace(group[0], edited_keys=keys), _file_names(group, most_files))
     if rest := sum(map(len, groups[most:])):
         yield f"Not checked: {rest:,} more (`--format concise` lists all)."
 

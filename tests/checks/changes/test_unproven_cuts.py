@@ -12,7 +12,7 @@ import pytest
 from archlint.checks.changes.unproven_cuts import CONDITIONS
 from archlint.knowledge.parsing import rows_of
 from archlint.production.safeguards import cut_of
-from tests.support.gate.running import FILES, codes
+from tests.support.gate.running import FILES, codes, not_judged
 from tests.support.gate.safeguards import change, compose, fly, item, objects, resource, scaler, terraform, worker
 from tests.support.gate.shop import CHART
 
@@ -136,6 +136,17 @@ def test_a_near_miss_passes(archlint, case):
         ("vm_size", "standard_d16s_v5", "standard_b2s", "capacity"),
         ("service.image", "postgres:16.1", "postgres:17-alpine", "data format"),
         ("service.image", "postgres:16.1", "postgres:16.4", None),
+        ("service.image", "mysql:8.0.36", "mysql:8.4", "data format"),
+        ("service.image", "rabbitmq:3.13", "rabbitmq:4.0", "data format"),
+        ("service.image", "postgres:16.1", "postgres:latest", "data format"),
+        ("service.image", "postgres:16.1", "postgres", "data format"),
+        ("service.image", "shop/api:16.1", "shop/api:latest", None),
+        ("env.RATELIMIT_ENABLED", "on", "off", "safeguard"),
+        ("env.RATELIMIT_ENABLED", "off", "on", None),
+        ("service.image", "unknown", "redis:7.2", "data format"),
+        ("service.image", "unknown", "acme/redis-exporter:1.2", None),
+        ("command.storage.tsdb.retention.time", "12w", "none", "retention"),
+        ("command.storage.tsdb.retention.time", "15d", "none", None),
         ("CronJob.spec.containers.image", "postgres:16", "postgres:17", None),
         ("aws_backup_plan.rule.schedule", "cron(0 5 * * ? *)", "cron(0 5 1 * ? *)", "backups"),
         ("ScheduledBackup.spec.schedule", "0 0 */6 * * *", "@weekly", "backups"),
@@ -163,6 +174,25 @@ def test_the_table_compares_figures_with_their_units(path, before, after, cut):
 
 def test_each_cut_of_the_table_has_its_condition():
     assert {row[0] for row in rows_of("cuts.tsv")} == {*CONDITIONS, "-"}
+
+
+@pytest.mark.parametrize(("image", "is_cut"), [("rabbitmq:4", True), ("shop/api:1", False)])
+@pytest.mark.parametrize("hostname", ["hostname: <bus|broker>", "<hostname: bus|>"])
+def test_only_rabbitmq_keeps_its_data_under_its_host_name(archlint, hostname, image, is_cut):
+    change(compose(hostname, image=image))
+    assert ("CHG008" in archlint(*GATE).out) is is_cut
+
+
+def test_a_cut_through_a_variable_names_its_env_file(gate):
+    change(compose("", image="postgres:${TAG}") | {".env": "TAG=<15.6|17.2>\n"})
+    gate(*FILES)
+    assert not_judged(gate.report) == [".env"]
+
+
+def test_advice_on_the_same_edit_does_not_replace_a_cut(archlint):
+    change(compose("volumes: ['./rows:/var/lib/postgresql/data']", image="postgres:<15.6|latest>"))
+    report = json.loads(archlint(*GATE, "--block", "CORE", "--format", "json").out)
+    assert not_judged(report) == ["compose.prod.yaml"]
 
 
 def test_a_block_that_was_off_may_go(archlint):

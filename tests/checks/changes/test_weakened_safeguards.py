@@ -291,3 +291,38 @@ def test_a_figure_in_a_secret_is_not_quoted(archlint, files):
 def test_a_budget_may_change_its_key(archlint):
     change(objects(worker(), BUDGET.replace("minAvailable: 1", "<minAvailable: 50%|maxUnavailable: 1>")))
     assert "Passed" in archlint("check", *FILES, "--new-since", "HEAD").out
+
+
+@pytest.mark.parametrize(("bucket", "expected"), [("it", []), ("other", ["CHG007"])])
+def test_a_safeguard_only_replaces_one_of_the_same_store(gate, bucket, expected):
+    successor = VERSIONING.replace('"it"', '"new"').replace("bucket.it", f"bucket.{bucket}")
+    buckets = (resource("aws_s3_bucket", label=label) for label in ("it", "other"))
+    change(terraform(*buckets, f"<{VERSIONING}|{successor}>"))
+    assert codes(gate(*FILES)) == expected
+
+
+SYNCHRONIZE = "TYPEORM_SYNCHRONIZE"
+SAM_GLOBALS = f"""\
+Transform: AWS::Serverless-2016-10-31
+Globals: {{Function: {{Environment: {{Variables: {{{SYNCHRONIZE}: "EDIT"}}}}}}}}
+Resources:
+  Orders: {{Type: "AWS::Serverless::Function", Properties: {{Handler: a.b}}}}
+"""
+
+
+@pytest.mark.parametrize(("edit", "expected"), [("<false|true>", ["CHG007"]), ("<true|false>", [])])
+@pytest.mark.parametrize(
+    "files",
+    [compose("env_file: app.env") | {"app.env": f"{SYNCHRONIZE}=EDIT\n"}, {"template.yaml": SAM_GLOBALS}],
+    ids=["env file", "globals"],
+)
+def test_a_shared_variable_that_rebuilds_the_schema_blocks(gate, files, edit, expected):
+    change({name: text.replace("EDIT", edit) for name, text in files.items()})
+    assert codes(gate(*FILES)) == expected
+
+
+@pytest.mark.parametrize("source", ["./messages", "messages"])
+def test_a_lost_volume_blocks_although_its_absence_alone_is_only_info(gate, source):
+    files = compose(f"<volumes: ['{source}:/usr/share/elasticsearch/data']|>", image="elasticsearch:8.15.0")
+    change({name: f"{text}\nvolumes: {{messages: {{}}}}\n" for name, text in files.items()})
+    assert codes(gate(*FILES)) == ["CHG009"]

@@ -693,9 +693,9 @@ MOVED_KEY = 'moved {\n  from = aws_kms_key.old\n  to = aws_kms_key.main\n}\nreso
         ("template.yaml", NAMED_TABLE, {"${AWS::Region}": "eu-${Zone}"}, None),
         ("serverless.yml", SERVERLESS, {"shop": "store"}, "from stack 'shop' to 'store'"),
         ("serverless.yml", SERVERLESS, {"shop": "store", "aws}": "aws, stackName: 'shop-${sls:stage}'}"}, None),
-        ("compose.yaml", COMPOSE, {"[data:": "[./data:"}, "a bind mount replaces the named volume"),
+        ("compose.yaml", COMPOSE, {"[data:": "[./data:"}, "another type of mount replaces it"),
         ("compose.yaml", COMPOSE, {"db:": "orders:", "data:": "rows:"}, "`*_data` to `*_rows`"),
-        ("compose.yaml", COMPOSE.replace("[data:", "[./a:"), {"./a": "./b"}, None),
+        ("compose.yaml", COMPOSE.replace("[data:", "[./a:"), {"./a": "./b"}, "`source` changes"),
     ],
 )
 def test_a_store_starts_empty_although_it_keeps_its_block(gate, name, text, edits, why):

@@ -123,7 +123,8 @@ class CoverageDiff:
     def _hides_an_object(self) -> bool:
         """Return whether an object vanishes from a file that gets unread lines, as when its `kind` becomes unknown."""
         known = {unread.part_id for unread in self._base_inventory.unread_inputs}
-        paths = {unread.path for unread in self._head_inventory.unread_inputs if unread.part_id not in known}
+        hiding = (unread for unread in self._head_inventory.unread_inputs if not unread.is_modelled)
+        paths = {unread.path for unread in hiding if unread.part_id not in known}
         return bool(paths) and not paths.isdisjoint(map(os.path.realpath, self._vanished_files.values()))
 
     @cached_property

@@ -43,6 +43,7 @@ from archlint.records import replace
 if TYPE_CHECKING:
     from archlint.engine.gate.file_coverage.evaluated_inputs import EvaluatedInputs, InputsPair
     from archlint.engine.gate.file_coverage.harmless_edits import HarmlessEdits
+    from archlint.engine.gate.file_coverage.unread_parts import UnreadParts
 
 _ENCRYPTED = re.compile(r"\$ANSIBLE_VAULT;|\bENC\[")
 
@@ -74,10 +75,10 @@ class ChangedFileVerdicts:
 
     def verdicts(self) -> dict[str, FileVerdict]:
         """Return the verdict on each changed deployment file, by path. Code, documents and manifests get none."""
-        changed = (path for path in self._revision.changed if not self._is_left_out(path))
+        changed = [path for path in self._revision.changed if not self._is_left_out(path)]
         verdicts = {path: verdict for path in changed if (verdict := self._verdict(path))}
         verdicts |= self._verdicts_for_computed_inputs(verdicts)
-        partly_checked = partly_checked_files(self._comparisons, verdicts, self._request.exclude)
+        partly_checked = partly_checked_files(self._comparisons, verdicts, changed, self._request.exclude)
         return dict(self._verdicts_for_switched_parts()) | verdicts | partly_checked
 
     def _verdict(self, path: str) -> FileVerdict | None:
@@ -94,28 +95,39 @@ class ChangedFileVerdicts:
             return None
         verdict = self._verdict_on_skipped_file(path)
         if verdict and verdict.status == "not-judged":
-            return self._harmless.verdict(path) or verdict
+            return self._harmless.in_file(path).applied_to(verdict)
         return verdict
 
     def _verdict_on_parts(self, path: str, touched: Sequence[UnreadInput]) -> FileVerdict:
         """Return "not checked" for a file with edits of these unread parts, unless all such edits are harmless."""
+        unchecked = _unchecked_verdict(path, touched)
         ids = {part.part_id for part in touched}
-        base_parts = [part for part in self._base_inventory.unread_inputs if part.part_id in ids]
-        head_parts = [part for part in self._head_inventory.unread_inputs if part.part_id in ids]
-        is_in_both = {part.part_id for part in base_parts} == {part.part_id for part in head_parts}
-        if not is_in_both or any(part.is_rejected or part.is_other_version for part in touched):
-            return _unchecked_verdict(path, touched)
+        if not ids <= self._parts_in_both or any(part.is_rejected or part.is_other_version for part in touched):
+            return unchecked
         if path not in self._read_paths:
-            return self._harmless.verdict(path) or _unchecked_verdict(path, touched)
+            return self._harmless.in_file(path).applied_to(unchecked)
+        verdict = self._harmless.in_file(path, self._parts_of(path, ids)).applied_to(unchecked)
+        if verdict.status != "compared":
+            return verdict
+        return self._environments.verdict(verdict, self._file(path)) or verdict
+
+    @cached_property
+    def _parts_in_both(self) -> set[str]:
+        base_ids = {part.part_id for part in self._base_inventory.unread_inputs}
+        return base_ids.intersection(part.part_id for part in self._head_inventory.unread_inputs)
+
+    def _parts_of(self, path: str, touched_ids: Container[str] = ()) -> UnreadParts:
+        from archlint.engine.gate.file_coverage.unread_parts import UnreadParts
+
         places = with_folders(path)
-        harmless = self._harmless.verdict(
-            path,
-            [part for part in self._base_inventory.unread_inputs if part.path in places and self._counts(part, ids)],
-            [part for part in self._head_inventory.unread_inputs if part.path in places and self._counts(part, ids)],
+        sides = (self._base_inventory.unread_inputs, self._head_inventory.unread_inputs)
+        return UnreadParts(
+            *([part for part in side if part.path in places and self._counts(part, touched_ids)] for side in sides)
         )
-        if harmless is None:
-            return _unchecked_verdict(path, touched)
-        return self._environments.verdict(harmless, self._file(path)) or harmless
+
+    def _has_routine_image_tags_only(self, path: str) -> bool:
+        is_tags_only = changes_only_image_tags(self._file(path))
+        return is_tags_only and not self._harmless.upgrades_datastore(path, self._parts_of(path))
 
     def _counts(self, part: UnreadInput, touched_ids: Container[str]) -> bool:
         return part.part_id in touched_ids or (not part.form and self._needs_review(part))
@@ -167,7 +179,7 @@ class ChangedFileVerdicts:
         verdict = self._unused.verdict(path)
         if verdict is None or verdict.status != "not-judged":
             return verdict
-        if changes_only_image_tags(self._file(path)):
+        if self._has_routine_image_tags_only(path):
             return None
         # Unlike the file's own path, its part ID in `exclude` hides nothing if production starts to use the file.
         part = part_id(path, "unread-file")
@@ -181,8 +193,10 @@ class ChangedFileVerdicts:
         """Return whether editing an unread part makes the result "Incomplete".
 
         An excluded part never does. An auxiliary one, such as a private link, only does if the change removes it or if
-        it is in `reduced`, the names of the parts that lose settings.
+        it is in `reduced`, the names of the parts that lose settings. A modelled one doesn't if it is added or removed.
         """
+        if unread.is_modelled and unread.part_id not in self._parts_in_both:
+            return False
         if unread.is_auxiliary and unread.name not in self._lost_parts and unread.name not in reduced:
             return False
         return not is_excluded_part(unread.part_id, self._request.exclude)
@@ -236,7 +250,7 @@ class ChangedFileVerdicts:
         touched = [unread for unread in head_parts if unread.has_any(written)]
         # A rejected base part was broken, and its repair counts as compared.
         touched += [unread for unread in base_parts if unread.has_any(deleted) and not unread.is_rejected]
-        if changes_only_image_tags(file):
+        if touched and self._has_routine_image_tags_only(path):
             # A new tag is routine, unless the part is newly unread or the disk has the wrong version of it.
             touched = [unread for unread in touched if unread.is_other_version or unread not in base_parts]
 
@@ -255,7 +269,7 @@ class ChangedFileVerdicts:
             for unread in self._unsupported_programs
             if unread_forms()[unread.form].has_file(from_root(path), from_root(unread.path), text)
         ]
-        if not programs or changes_only_image_tags(file):
+        if not programs or self._has_routine_image_tags_only(path):
             return []
         edits_code = _lines_with_code(file.replaced, file.head) or _lines_with_code(file.deleted, file.base)
         if not edits_code:
@@ -298,20 +312,16 @@ class ChangedFileVerdicts:
         # Most changes leave these alone, and then need no code that classifies edits.
         if all(_terraform_inputs(result.base) == _terraform_inputs(result.head) for result in self._comparisons):
             return {}
-        if all(changes_only_image_tags(self._file(path)) for path in compared):
+        if all(map(self._has_routine_image_tags_only, compared)):
             return {}
-        changed_parts = []
-        harmless_kinds: set[str] = set()
-        for part, pair in self._unreported_parts_with_changed_inputs(verdicts):
-            if kinds := self._harmless.kinds_of(pair.edits()):
-                harmless_kinds |= kinds
-            else:
-                changed_parts.append(part)
-        if changed_parts:
-            return {suspect: _unchecked_verdict(suspect, changed_parts) for suspect in suspects}
-        if not harmless_kinds or any(verdicts[suspect].note for suspect in suspects):
+        changes = list(self._unreported_parts_with_changed_inputs(verdicts))
+        open_parts = [part for part, pair in changes if self._harmless.classify(pair.edits()).open_edits]
+        edits = self._harmless.classify([edit for _, pair in changes for edit in pair.edits()])
+        if open_parts:
+            return {suspect: edits.applied_to(_unchecked_verdict(suspect, open_parts)) for suspect in suspects}
+        if not (edits.kinds or edits.upgrades) or any(verdicts[suspect].note for suspect in suspects):
             return {}
-        return {suspect: self._harmless.verdict_with_note(suspect, harmless_kinds) for suspect in suspects}
+        return {suspect: edits.as_pass(shown_path(suspect)) for suspect in suspects}
 
     def _unreported_parts_with_changed_inputs(
         self, verdicts: Mapping[str, FileVerdict]

@@ -3,20 +3,30 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Container
+from collections.abc import Callable, Container, Iterator
 
 from archlint.engine.gate.diff.key_edits import steps_of, values_of
 from archlint.engine.gate.diff.line_values import ComputedValue
+from archlint.engine.gate.file_coverage.versions import (
+    ChartVersions,
+    changes_data_format,
+    image_without_version,
+    kind_of_technology,
+    routine_upgrade,
+)
 from archlint.knowledge.harmless_edits import HarmlessEdit, harmless_edits, has_risky_word
-from archlint.knowledge.known_names import NAMES
-from archlint.knowledge.known_signs import KINDS
 from archlint.knowledge.words import word_set
 from archlint.manifest.text.credentials import names_a_secret
 from archlint.name_words import words_of_name
 from archlint.production.value_edits import ValueEdit
 from archlint.records import dataclass
 
+UPGRADES = "upgrades"
+_IMAGE_TAGS = "image tags"
+_SECRET_REFERENCES = "secret references"
+_NO_CHARTS = ChartVersions()
 _MAX_LENGTH = 500
+_ADDRESS = re.compile(r"(?i)connection.?string|dsn")
 _SWITCH = re.compile(r"(?i)true|false|yes|no|on|off|enabled|disabled")
 _NAME_OF_SWITCH = re.compile(r"(?i)(?<![a-z])(?:(?:en|dis)abled?|features?|ff|flags?|debug|verbose|show|use)(?![a-z])")
 _NAME_OF_IDENTIFIER = re.compile(r"(?i)(?:(?<![a-z])id|version|revision|sha|cent(?:er|re)|year|date|phone)$")
@@ -26,7 +36,6 @@ _SENTENCE = re.compile(r"[A-Z][\w']*+(?:[,.!?:]? [\w']++){2,}[.!?]?")
 _EMAIL = re.compile(r"[\w.+-]++@[\w.-]++")
 _DOMAIN = re.compile(r"(?:\*?\.)?(?:[a-z0-9-]++\.)+[a-z]{2,}\.?")
 _URL = re.compile(r"(?:https?://)?([^/]*+)(?:/[\w./-]*+)?")
-_IMAGE_VERSION = re.compile(r"(?::[\w.-]++)?(?:@sha256:\w++)?$")
 _INPUT = re.compile(r"(?:tostring\()?(?:var|local)\.[\w.-]+\)?")
 
 
@@ -37,34 +46,43 @@ class EditKinds:
     is_selected: Callable[[str, str], bool]
     components: Container[str] = ()
 
-    def of(self, edit: ValueEdit, *, adds_domain: bool = False) -> str | None:
+    def of(self, edit: ValueEdit, charts: ChartVersions = _NO_CHARTS, *, adds_domain: bool = False) -> str | None:
         """Return the kind of a harmless edit, such as "feature flags", or None if a check may read such an edit."""
         if any(isinstance(value, ComputedValue) and value.is_in_code for value in values_of(edit)):
             return None
-        steps = steps_of(edit)
-        path = ".".join(map(_snake_case, steps))
-        actions = {_action_of(edit)}
-        if adds_domain and edit.is_added:
-            actions.add("add with a domain")
-        rows = (row for row in harmless_edits() if len(path) < _MAX_LENGTH and not actions.isdisjoint(row.edits))
-        return next((row.kind for row in rows if self._fits(row, edit, steps, path)), None)
+        if charts.takes_version_from(edit):
+            return UPGRADES if routine_upgrade(edit, charts) else None
+        rows = _rows_for(edit, adds_domain=adds_domain)
+        return next((row.kind for row, match in rows if self._fits(row, edit, match, charts)), None)
 
-    def _fits(self, row: HarmlessEdit, edit: ValueEdit, steps: list[str], path: str) -> bool:
-        match = row.keys.fullmatch(path)
-        if match is None or any(len(str(value)) > _MAX_LENGTH for value in values_of(edit) if row.values != "any"):
-            return False
+    def _fits(self, row: HarmlessEdit, edit: ValueEdit, match: re.Match[str], charts: ChartVersions) -> bool:
+        values = values_of(edit)
+        steps = steps_of(edit)
         groups = match.groupdict()
+        if row.values != "any" and any(len(str(value)) > _MAX_LENGTH for value in values):
+            return False
         if "label" in groups and self._may_select(steps):
             return False
-        if "name" in groups:
-            names_component = any(value in self.components for value in values_of(edit) if isinstance(value, str))
-            # The variables of a datastore are its own settings, and not an application's.
-            if names_component or is_risky(groups["name"] or "") or _names_datastore(path):
-                return False
-        if row.values == "same image":
-            return len({_IMAGE_VERSION.sub("", str(value), count=1) for value in values_of(edit)}) == 1
-        name = groups.get("name") or steps[-1]
-        return all(_VALUE_TESTS[row.values](value, name) for value in values_of(edit))
+        if "name" in groups and self._may_be_setting(row, groups["name"] or "", match.string, values):
+            return False
+        match row.values:
+            case "routine upgrade":
+                return routine_upgrade(edit, charts) is not None
+            case "same image":
+                return len(set(map(image_without_version, values))) == 1 and not changes_data_format(edit, charts)
+            case "image tag":
+                return not changes_data_format(edit, charts)
+        return all(_VALUE_TESTS[row.values](value, groups.get("name") or steps[-1]) for value in values)
+
+    def _may_be_setting(self, row: HarmlessEdit, name: str, path: str, values: list[object]) -> bool:
+        """Return whether a variable's name, its place or its values suggest more than a feature of an application."""
+        # The variables of a datastore are its own settings, and not an application's.
+        if row.kind == _SECRET_REFERENCES and names_a_secret(name) and not _ADDRESS.search(name):
+            return _names_datastore(path.replace(name, ""))
+        names_component = any(value in self.components for value in values if isinstance(value, str))
+        has_word_of_safeguard = not word_set("switch of a safeguard").isdisjoint(words_of_name(name))
+        switches_safeguard = has_word_of_safeguard and any(_is_switch(value, name) for value in values)
+        return names_component or switches_safeguard or is_risky(name) or _names_datastore(path)
 
     def _may_select(self, steps: list[str]) -> bool:
         """Return whether the label at this path is part of a selector, or something may select by it."""
@@ -81,6 +99,20 @@ class EditKinds:
         return is_for_others or is_selector or has_effect or self.is_selected(parents[-1], label)
 
 
+def upgrades_datastore(edit: ValueEdit, charts: ChartVersions = _NO_CHARTS) -> bool:
+    """Return whether the edit is of an image's version, and gives a datastore or broker another major version."""
+    return any(row.kind == _IMAGE_TAGS for row, _ in _rows_for(edit)) and changes_data_format(edit, charts)
+
+
+def _rows_for(edit: ValueEdit, *, adds_domain: bool = False) -> Iterator[tuple[HarmlessEdit, re.Match[str]]]:
+    """Yield the rows of the table for the edit's key and action, whatever its values."""
+    path = ".".join(map(_snake_case, steps_of(edit)))
+    actions = {_action_of(edit), "add with a domain" if adds_domain and edit.is_added else ""}
+    for row in harmless_edits() if len(path) < _MAX_LENGTH else ():
+        if not actions.isdisjoint(row.edits) and (match := row.keys.fullmatch(path)):
+            yield row, match
+
+
 def names_selector(text: str) -> bool:
     return not word_set("selector of labels").isdisjoint(words_of_name(text))
 
@@ -90,11 +122,8 @@ def is_risky(text: str) -> bool:
     return has_risky_word(text) or _names_datastore(text) or "external" in _kinds_of_technologies(text)
 
 
-def _kinds_of_technologies(text: str) -> set[str]:
-    """Return the kinds of the technologies that a text names, except those for telemetry."""
-    # Two letters, such as `es`, are more often a language.
-    words = (word for word in words_of_name(text, digits="attach") if len(word) > 2 and word in NAMES)
-    return {KINDS[str(NAMES[word][0])] for word in words if word not in word_set("provider of telemetry")}
+def _kinds_of_technologies(text: str) -> set[str | None]:
+    return set(map(kind_of_technology, words_of_name(text, digits="attach")))
 
 
 def _names_datastore(path: str) -> bool:
@@ -167,11 +196,11 @@ _VALUE_TESTS: dict[str, Callable[[object, str], bool]] = {
     "any": lambda value, name: True,
     # An object type drops other attributes, and may set defaults.
     "simple type": lambda value, name: "object" not in str(value),
-    "secret": lambda value, name: names_a_secret(name),
+    "secret name": lambda value, name: names_a_secret(name),
     "switch": _is_switch,
     "text": _is_text,
     "label": _is_label,
     "domain": _is_domain,
     "public address": _is_public_address,
 }
-"""The names in the column `values`, except `same image`. Each test takes a value and the name of its key."""
+"""The names in the column `values`, except those for versions. Each test takes a value and the name of its key."""

@@ -36,10 +36,13 @@ class InputsPair(NamedTuple):
         return self.base is None or self.head is None or self.base.values.value != self.head.values.value
 
     def edits(self) -> list[ValueEdit]:
-        """Return the edits of the values. Adding or removing the whole thing is one edit without keys."""
-        if self.base is None or self.head is None:
-            return [ValueEdit(self.latest.values, self.latest.values)]
-        return single_edits(self.base.values, self.head.values, _block_of(self.latest.address))
+        """Return the edits that no stand-in reads. What is added, removed or only fingerprinted is one edit."""
+        if self.base is None or self.head is None or not self.head.values.is_mapping:
+            return [ValueEdit(self.latest.values, self.latest.values)] if self.differs else []
+        block = _block_of(self.latest.address)
+        edits = single_edits(self.base.values, self.head.values, block)
+        modelled = {*self.base.modelled, *self.head.modelled}
+        return [edit for edit in edits if edit.path[len(block)] not in modelled]
 
 
 class EvaluatedInputs:
@@ -69,6 +72,13 @@ class EvaluatedInputs:
                 are_same.append(_has_same_known_value(pair, keys[len(block)]))
         return bool(are_same) and all(are_same)
 
+    def of_values_file(self, path: str) -> list[ValueEdit] | None:
+        """Return the edits of the unrendered releases that take values from a file; None unless all of them remain."""
+        pairs = [pair for pair in self._pairs if any(_takes_values_from(inputs, path) for inputs in pair if inputs)]
+        if not pairs or not all(pair.base and pair.head for pair in pairs):
+            return None
+        return [edit for pair in pairs for edit in pair.edits()]
+
     def overridden_by(self, path: str, changed: Container[str]) -> list[ValueEdit]:
         """Return the items that an unrendered release loses from unchanged files, because a list in `path` is new.
 
@@ -86,6 +96,13 @@ class EvaluatedInputs:
 
 def _inputs_by_address(snapshot: RevisionSnapshot) -> dict[Address, Inputs]:
     return {inputs.address: inputs for draft in snapshot.drafts.values() for inputs in draft.production.inputs}
+
+
+def _takes_values_from(inputs: Inputs, path: str) -> bool:
+    if inputs.address.format != HELM or inputs.is_rendered or os.path.realpath(inputs.origin.file.name) == path:
+        return False
+    files = {part.file.name for mapping in nested_mappings(inputs.values) for part in mapping.values()}
+    return path in map(os.path.realpath, files)
 
 
 def _block_of(address: Address) -> tuple[str, ...]:

@@ -36,7 +36,7 @@ def exclude_advice(paths: Sequence[str], inputs: Iterable[str], request: Request
     targets = sorted({_file_or_folder(path, in_use) for path in missing})
     instruction = None if request.overrides_exclude else _configuration_edit(targets, configuration)
     instruction = instruction or _command_line_instruction(targets, configuration)
-    return advice | dict.fromkeys(missing, f"To skip it permanently, {instruction}")
+    return advice | dict.fromkeys(missing, f"To skip it permanently, {instruction}. That also hides later risks in it")
 
 
 def roles_advice(paths: Iterable[str], role: str, request: Request) -> str:
@@ -58,7 +58,8 @@ def how_to_exclude_parts(parts: Sequence[str], request: Request) -> str:
     instruction = None if request.overrides_exclude else _configuration_edit(missing, configuration)
     if instruction and request.revision is not None:
         instruction += ", and merge that first"
-    return f"To stop reporting {subject}, {instruction or _command_line_instruction(missing, configuration)}"
+    step = f"To stop reporting {subject}, {instruction or _command_line_instruction(missing, configuration)}"
+    return step if request.revision is None else f"{step}. That also hides later risks there"
 
 
 def _current_configuration(request: Request) -> Configuration:

@@ -4,28 +4,77 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Container, Iterable, Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from functools import cache, cached_property
 
 from archlint.engine.findings.results import FileVerdict
 from archlint.engine.gate.context import GateContext
-from archlint.engine.gate.diff.key_edits import HCL_FILES, edits_in, lines_of, steps_of, values_in
+from archlint.engine.gate.diff.key_edits import HCL_FILES, edits_in, steps_of, values_in
 from archlint.engine.gate.diff.line_values import ComputedValue, lines_above
-from archlint.engine.gate.diff.lines import ChangedFile
-from archlint.engine.gate.file_coverage.edit_kinds import EditKinds, is_risky, names_selector
+from archlint.engine.gate.file_coverage.edit_kinds import (
+    UPGRADES,
+    EditKinds,
+    is_risky,
+    names_selector,
+    upgrades_datastore,
+)
 from archlint.engine.gate.file_coverage.evaluated_inputs import EvaluatedInputs
-from archlint.engine.gate.file_coverage.unused_files import MODULE_FILES
-from archlint.files.discovery import shown_path
-from archlint.files.inventory import UnreadInput
+from archlint.engine.gate.file_coverage.unread_parts import WHOLE_FILE, UnreadParts
+from archlint.engine.gate.file_coverage.unused_files import MODULE_FILES, VALUES_FILES
+from archlint.engine.gate.file_coverage.versions import ChartVersions, Upgrade, routine_upgrade
 from archlint.files.revision import Revision
+from archlint.importers.selection.gaps import REVIEW_ADVICE
 from archlint.knowledge.words import word_list
 from archlint.phrases import listed
-from archlint.production.parts import Part
 from archlint.production.value_edits import ValueEdit
+from archlint.records import NamedTuple, replace
 
 _DECLARATIONS = "declarations"
+_VALUES_PATHS = "the paths of values files"
 _MAX_HOPS = 6
 _DEFINITION = re.compile(r"\{\{-? *define\b")
+
+
+class UnreadEdits(NamedTuple):
+    """The edits that archlint can't evaluate: the kinds of the harmless ones, the routine upgrades, and the rest."""
+
+    kinds: frozenset[str] = frozenset()
+    upgrades: tuple[Upgrade, ...] = ()
+    open_edits: tuple[ValueEdit, ...] = ()
+    are_all_known: bool = True
+
+    @property
+    def are_harmless(self) -> bool:
+        return self.are_all_known and not self.open_edits
+
+    def applied_to(self, unchecked: FileVerdict) -> FileVerdict:
+        """Return a pass with a note if nothing is left to review, and otherwise `unchecked` with the edited keys."""
+        if self.are_harmless:
+            return self.as_pass(unchecked.file)
+        from archlint.engine.gate.file_coverage.edited_keys import edited_keys
+
+        keys = edited_keys(self.open_edits)
+        is_repeated = bool(keys) and unchecked.advice == REVIEW_ADVICE
+        return replace(unchecked, edited_keys=keys, advice="" if is_repeated else unchecked.advice)
+
+    def as_pass(self, file: str) -> FileVerdict:
+        return FileVerdict(file, "compared", note=". ".join(self._notes()))
+
+    def _notes(self) -> Iterator[str]:
+        kinds = listed(sorted(self.kinds or {"formatting"}))
+        if not self.upgrades:
+            yield f"the edits that archlint can't evaluate only change {kinds}, which no check reads"
+            return
+        upgrades = (
+            f"'{name}' from {old} to {new}" if name else f"a remote source from {old} to {new}"
+            for name, old, new in dict.fromkeys(self.upgrades)
+        )
+        yield f"routine upgrade of {listed(list(upgrades))}. The new version wasn't read"
+        if self.kinds:
+            yield f"The other edits that archlint can't evaluate only change {kinds}"
+
+
+_NOT_UNDERSTOOD = UnreadEdits(are_all_known=False)
 
 
 class HarmlessEdits:
@@ -36,64 +85,88 @@ class HarmlessEdits:
     ) -> None:
         self._revision = context.revision
         self._file = context.file
+        self._passes_upgrades = not context.request.fail_on_not_judged
         self._inputs = inputs or EvaluatedInputs(())
         self._kinds = EditKinds(cache(self._is_selected), components)
         self._values = cache(lambda path: values_in(path, self._file(path).head))
 
-    def verdict(
-        self, path: str, base_parts: Sequence[UnreadInput] = (), head_parts: Sequence[UnreadInput] = ()
-    ) -> FileVerdict | None:
-        """Return "compared" with a note if all edits of a file are harmless; else None.
-
-        If only some parts of the file are unread, pass those. Its other edits are compared as usual.
-        """
+    def in_file(self, path: str, parts: UnreadParts = WHOLE_FILE) -> UnreadEdits:
+        """Classify the edits of a file. If only some `parts` of it are unread, its other edits are left out."""
         file = self._file(path)
-        if not any(file.base) or not any(file.head) or file.base == file.head:
-            return None
-        edits = [edit for edit in edits_in(file) if edit.is_single]
-        is_read = bool(base_parts or head_parts)
-        if is_read and edits:
-            edits = [edit for edit in edits if _is_in(edit, base_parts, head_parts, file)]
-            if not edits:  # the changed lines of these parts are not understood
-                return None
-        kinds = self.kinds_of(edits, path, is_read=is_read)
-        if kinds is None or self.kinds_of(self._inputs.overridden_by(path, self._revision.changed)) is None:
-            return None
-        return self.verdict_with_note(path, kinds or {"formatting"})
+        if file.base == file.head:
+            return _NOT_UNDERSTOOD
+        if not any(file.base) or not any(file.head):
+            return self._in_moved_values(path, parts)
+        all_edits = [edit for edit in edits_in(file) if edit.is_single]
+        edits = [edit for edit in all_edits if parts == WHOLE_FILE or any(parts.fed_by(edit, file))]
+        if all_edits and not edits:
+            return _NOT_UNDERSTOOD
+        classified = self.classify(edits, path, parts)
+        lost_items = self.classify(self._inputs.overridden_by(path, self._revision.changed)).open_edits
+        return classified._replace(open_edits=(*classified.open_edits, *lost_items))
 
-    @staticmethod
-    def verdict_with_note(path: str, kinds: Iterable[str]) -> FileVerdict:
-        note = f"the edits that archlint can't evaluate only change {listed(sorted(kinds))}, which no check reads"
-        return FileVerdict(shown_path(path), "compared", note=note)
+    def _in_moved_values(self, path: str, parts: UnreadParts) -> UnreadEdits:
+        """Classify an added or deleted file by what changes for the releases that take values from it."""
+        edits = self._inputs.of_values_file(path)
+        if edits is None or not all(part.chart for part in (*parts.base, *parts.head)):
+            return _NOT_UNDERSTOOD
+        classified = self.classify(edits)
+        return classified._replace(kinds=classified.kinds | {_VALUES_PATHS})
 
-    def kinds_of(self, edits: Sequence[ValueEdit], path: str = "", *, is_read: bool = False) -> set[str] | None:
-        """Return the kinds of these edits, or None unless all are harmless. `path` is the file that has them."""
+    def upgrades_datastore(self, path: str, parts: UnreadParts = WHOLE_FILE) -> bool:
+        """Return whether an edited image tag of the file gives a datastore or broker another major version."""
+        file = self._file(path)
+        return any(upgrades_datastore(edit, parts.charts_of(edit, file)) for edit in edits_in(file) if edit.is_single)
+
+    def classify(self, edits: Sequence[ValueEdit], path: str = "", parts: UnreadParts = WHOLE_FILE) -> UnreadEdits:
+        """Classify edits. `path` is the file that has them, unless they are evaluated inputs."""
         adds_domain = any(edit.is_added and self._kinds.of(edit) == "domain names" for edit in edits)
         kinds = set()
+        upgrades = []
+        open_edits = []
         for edit in edits:
-            kind = self._kind(edit, path, is_read, _MAX_HOPS)
-            if kind is None and adds_domain and self._kinds.of(edit) is None:
-                kind = self._kinds.of(edit, adds_domain=True)
-            if kind is None:
-                return None
-            kinds.add(kind)
-        return kinds
+            charts = parts.charts_of(edit, self._file(path)) if path else ChartVersions()
+            kind = self._kind(edit, path, charts, _MAX_HOPS, is_read=parts != WHOLE_FILE)
+            if kind is None and adds_domain and self._kinds.of(edit, charts) is None:
+                kind = self._kinds.of(edit, charts, adds_domain=True)
+            if kind not in (None, UPGRADES):
+                kinds.add(str(kind))
+            elif kind and self._passes_upgrades and (upgrade := routine_upgrade(edit, charts)):
+                upgrades.append(upgrade)
+            else:
+                open_edits.append(edit)
+        return UnreadEdits(frozenset(kinds), tuple(upgrades), tuple(open_edits))
 
-    def _kind(self, edit: ValueEdit, path: str, is_read: bool, hops: int) -> str | None:
+    def _moves_values(self, edit: ValueEdit) -> bool:
+        """Return whether the edit names values files that the change deletes or adds. Those get their own verdict."""
+        names = (os.path.basename(part.text() or "") for part in edit.sides)
+        return all(name in self._moved_values_files for name in names)
+
+    @cached_property
+    def _moved_values_files(self) -> set[str]:
+        files = (self._file(path) for path in self._revision.changed if path.endswith(VALUES_FILES))
+        moved = (file.name for file in files if not (file.base and file.head))
+        return {os.path.basename(path) for path in moved if self._inputs.of_values_file(path) is not None}
+
+    def _kind(self, edit: ValueEdit, path: str, charts: ChartVersions, hops: int, *, is_read: bool) -> str | None:
         """Return the kind of an edit. A variable of Terraform is also classified by the keys that use it."""
         if is_read and self._inputs.keeps_value(path, edit.names):
             return _DECLARATIONS
         # Kustomize adds these labels to selectors too.
         if "commonLabels" in edit.names and os.path.basename(path).lower().startswith("kustomization"):
             return None
-        own_kind = self._kinds.of(edit)
+        if path and self._moves_values(edit):
+            return _VALUES_PATHS
+        if os.path.basename(path) == "Chart.yaml" and steps_of(edit) == ["version"]:  # it deploys nothing
+            return _DECLARATIONS
+        own_kind = self._kinds.of(edit, charts)
         # Elsewhere, a key such as `output` is a setting.
         if own_kind == _DECLARATIONS and not path.endswith(MODULE_FILES):
             return None
         uses = list(self._uses(edit, path)) if hops else []
         if not uses:
             return own_kind
-        kinds = [self._kind(use, use_path, is_read, hops - 1) for use_path, use in uses]
+        kinds = [self._kind(use, use_path, charts, hops - 1, is_read=is_read) for use_path, use in uses]
         if all(kinds):
             return own_kind or next((kind for kind in kinds if kind != _DECLARATIONS), _DECLARATIONS)
         unrecognised = (use for (_, use), kind in zip(uses, kinds, strict=True) if kind is None)
@@ -157,22 +230,6 @@ class HarmlessEdits:
         revision = self._revision
         paths = {*(os.path.join(revision.repository.root, path) for path in revision.paths), *revision.changed}
         return sorted(path for path in paths if path.endswith(word_list("ending of a deployment file")))
-
-
-def _is_in(
-    edit: ValueEdit, base_parts: Iterable[UnreadInput], head_parts: Iterable[UnreadInput], file: ChangedFile
-) -> bool:
-    """Return whether a value, or a changed key above it, is on the lines of one of these parts."""
-    above = [outer for outer in edit.ancestors() if outer.parent]
-    base_lines = () if edit.is_added else _own_lines(edit.before, (outer.before for outer in above), file.deleted)
-    head_lines = () if edit.is_deleted else _own_lines(edit.after, (outer.after for outer in above), file.replaced)
-    sides = ((base_parts, base_lines), (head_parts, head_lines))
-    return any(part.has_any(set(lines)) for parts, lines in sides if lines for part in parts)
-
-
-def _own_lines(value: Part, above: Iterable[Part], changed: Container[int]) -> list[int]:
-    headings = (section.origin.place.line for section in above)
-    return [*lines_of(value), *(line for line in headings if line in changed)]
 
 
 def _has_risky_argument(use: ValueEdit) -> bool:

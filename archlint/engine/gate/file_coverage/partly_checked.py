@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 
 from archlint.engine.findings.needed_ignores import NeededIgnore
 from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding, UncheckedFinding
@@ -19,7 +19,10 @@ from archlint.records import replace
 
 
 def partly_checked_files(
-    comparisons: Iterable[EnvironmentResult], verdicts: Mapping[str, FileVerdict], exclude: Sequence[Rules]
+    comparisons: Iterable[EnvironmentResult],
+    verdicts: Mapping[str, FileVerdict],
+    changed: Container[str],
+    exclude: Sequence[Rules],
 ) -> dict[str, FileVerdict]:
     """Return "not checked", by path, for each compared file on which a check has no verdict.
 
@@ -31,6 +34,8 @@ def partly_checked_files(
             if any(is_excluded_part(part, exclude) for part in unchecked.parts):
                 continue
             source_path = os.path.realpath(unchecked.file)
+            if unchecked.ignores and source_path not in verdicts and source_path in changed:  # such as `.env`
+                verdicts = {**verdicts, source_path: FileVerdict(unchecked.file, "compared")}
             affected_paths = [source_path] if source_path in verdicts else list(verdicts)
             for path in affected_paths:
                 current = partly_checked.get(path, verdicts[path])

@@ -41,10 +41,12 @@ def verdicts_on_unread_files(
         from archlint.engine.gate.file_coverage.unread_advice import unread_verdicts
 
         harmless = HarmlessEdits(context)
-        passing = {path: verdict for path in unread if (verdict := harmless.verdict(path))}
-        yield from passing.values()
-        remaining = {path: owners for path, owners in unread.items() if path not in passing}
-        yield from unread_verdicts(remaining, compared.head, context.request)
+        # The advice on `exclude` must only list the files that don't pass.
+        edits = {path: harmless.in_file(path) for path in unread}
+        yield from (edits[path].as_pass(shown_path(path)) for path in unread if edits[path].are_harmless)
+        remaining = {path: owners for path, owners in unread.items() if not edits[path].are_harmless}
+        for path, verdict in zip(remaining, unread_verdicts(remaining, compared.head, context.request), strict=True):
+            yield edits[path].applied_to(verdict)
     yield from _without_base_system(compared)
 
 

@@ -137,7 +137,15 @@ def _changes_production(path: str, revision: Revision, request: Request) -> bool
     texts = "\n".join(file.base), "\n".join(file.head)
     if not any(form.has_own_file(name, text) for form in forms for text in texts):
         return False
-    return settings_in(file.base, name) != settings_in(file.head, name) and is_of_production(path, revision, request)
+    has_edits = settings_in(file.base, name) != settings_in(file.head, name) or _upgrades_datastore(file)
+    return has_edits and is_of_production(path, revision, request)
+
+
+def _upgrades_datastore(file: ChangedFile) -> bool:
+    from archlint.engine.gate.diff.key_edits import edits_in
+    from archlint.engine.gate.file_coverage.edit_kinds import upgrades_datastore
+
+    return any(upgrades_datastore(edit) for edit in edits_in(file) if edit.is_single)
 
 
 def settings_in(lines: Iterable[str], name: str) -> list[str]:

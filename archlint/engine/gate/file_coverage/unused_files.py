@@ -30,7 +30,7 @@ _ROLE_ADVICE = "list it under `roles` in the configuration"
 _USED_BY_OTHERS = ("applied-elsewhere", "installed-elsewhere", "base-of-others")
 MODULE_FILES = (".tf", ".tofu", ".tf.json")
 VARIABLE_FILES = (".tfvars", ".tfvars.json")
-_VALUES_FILES = (".yaml", ".yml", ".gotmpl")
+VALUES_FILES = (".yaml", ".yml", ".gotmpl")
 
 
 class UnusedFiles:
@@ -187,7 +187,7 @@ def _may_hold_values(path: str) -> bool:
         return word_set("variable file without values").isdisjoint(words)
     label = read_path(path).label
     has_environment = label is not None and label.is_certain
-    if path.endswith(_VALUES_FILES):
+    if path.endswith(VALUES_FILES):
         return has_environment or "values" in words
     return has_environment and path.endswith(".json") and any(word.startswith("param") for word in words)
 

@@ -300,6 +300,7 @@ class _Helmfile:
         values = self._release_values(release)
         source, _, chart = (release["chart"].text() or "").rstrip("/").rpartition("/")
         name = release["name"]
+        urls = tuple(entry["url"] for entry in self._repositories if entry["name"].text() == source)
         return self._cluster.rendered(
             Release(
                 name=name.text() or "",
@@ -308,8 +309,9 @@ class _Helmfile:
                 chart_name=chart,
                 values=tuple(values),
                 origin=name.value_origin,
-                source=self._source_of(source, chart),
+                source=_source_of(source, urls[0].text() if urls else None, chart),
                 version=release["version"].text() or "",
+                declared=urls,
             )
         )
 
@@ -334,11 +336,6 @@ class _Helmfile:
                 settings.append((entry["name"].text() or "", value))
         return layers + assignments(settings)
 
-    def _source_of(self, alias: str, chart: str) -> str:
-        """Return the URL of a chart's repository if that names its well-known publisher, or else the alias."""
-        url = next((entry["url"].text() for entry in self._repositories if entry["name"].text() == alias), None)
-        return url if url and any(facts.publisher in url for facts in charts_named(chart)) else alias
-
     def _fill_release_template(self, release: Part, _: str, part: Part) -> Part:
         """Return a field of a release with its template rendered, if it uses `.Release` or is `installedTemplate`."""
         text = part.text() or ""
@@ -348,3 +345,8 @@ class _Helmfile:
         # The values are large and are copied for each template, so pass them only if it uses them.
         data = self._template_data(release, has_values="Values" in text)
         return part.with_value(self._workspace.charts.templates.text(part, data))
+
+
+def _source_of(alias: str, url: str | None, chart: str) -> str:
+    """Return the URL of a chart's repository if that names its well-known publisher, or else the alias."""
+    return url if url and any(facts.publisher in url for facts in charts_named(chart)) else alias

@@ -18,19 +18,20 @@ from archlint.importers.expanders.hcl.addresses import (
     moves_in,
 )
 from archlint.importers.expanders.hcl.deployment import PLAN_ADVICE
-from archlint.importers.expanders.hcl.inputs import inputs_in, inputs_of_unit, variables_of
+from archlint.importers.expanders.hcl.inputs import inputs_in, inputs_of_unit, modelled_arguments, variables_of
 from archlint.importers.expanders.hcl.instances import Instance
 from archlint.importers.expanders.hcl.kubernetes import MANIFEST_ATTRIBUTES, ManifestInputs
 from archlint.importers.expanders.hcl.language.limits import Budget, LimitError, Share
-from archlint.importers.expanders.hcl.language.values import walk_values
+from archlint.importers.expanders.hcl.language.values import Value, walk_values
 from archlint.importers.expanders.hcl.modules import Modules
 from archlint.importers.expanders.hcl.provenance import feeds_of, provenance_of, provenance_of_arguments
 from archlint.importers.expanders.hcl.providers import min_major_version, provider_setting_by_instance
 from archlint.importers.expanders.hcl.resources import EvaluatedResource, evaluated, is_needed
 from archlint.importers.expanders.hcl.root_scopes import UNIT, RootScopes, TerraformSurvey
 from archlint.importers.expanders.hcl.roots import TerraformRoots
-from archlint.importers.expanders.hcl.scope import ModuleCall, Scope
+from archlint.importers.expanders.hcl.scope import MODULE_META_ARGUMENTS, ModuleCall, Scope
 from archlint.importers.expanders.hcl.side_by_side import wanted_members
+from archlint.importers.expanders.hcl.sources import INIT_ADVICE
 from archlint.importers.expanders.hcl.terragrunt import TerragruntFile
 from archlint.importers.expanders.hcl.undeclared import report_undeclared
 from archlint.importers.expanders.hcl.undrafted import is_undrafted
@@ -43,8 +44,9 @@ from archlint.knowledge.auxiliary_parts import is_auxiliary
 from archlint.production.identity import TERRAFORM, Address, Move
 from archlint.production.inputs import Inputs, RootVariables
 from archlint.production.model import tracers_of
+from archlint.production.parts import Origin
 from archlint.production.provenance import Feed, Provenance
-from archlint.records import dataclass, field
+from archlint.records import dataclass, field, replace
 
 _STATE_STORE_TYPES = {
     ("s3", "bucket"): "aws_s3_bucket",
@@ -173,7 +175,7 @@ def _evaluate_root(folder: str, survey: TerraformSurvey, share: Share, repositor
             report_undeclared(scope, is_unit=folder in survey.units)
             repository.deploys(folder, survey.form_of(folder))
         if folder in survey.units and (scope is None or scope.is_stand_in):
-            _add_remote_unit(outcome, scopes.configuration(folder), folder)
+            _add_remote_unit(outcome, scopes.configuration(folder), folder, scope)
     except LimitError as error:
         budget.exceeded[str(error)] = None
     except RecursionError:
@@ -183,11 +185,19 @@ def _evaluate_root(folder: str, survey: TerraformSurvey, share: Share, repositor
     return outcome
 
 
-def _add_remote_unit(outcome: _RootResult, unit: TerragruntFile, folder: str) -> None:
+def _add_remote_unit(outcome: _RootResult, unit: TerragruntFile, folder: str, stand_in: Scope | None) -> None:
     """Add the inputs of a Terragrunt unit whose module isn't in the repository."""
     if (origin := unit.source.origin) is None:
         return
-    outcome.inputs.append(inputs_of_unit(unit.inputs, folder, origin))
+    inputs = inputs_of_unit(unit.inputs, folder, origin)
+    if stand_in is not None and stand_in.module.addresses:
+        from archlint.importers.expanders.hcl.stand_ins import gap_of_stand_in, modelled_inputs
+
+        inputs = replace(inputs, modelled=modelled_inputs(stand_in.module, unit.inputs))
+        dropped = (value for name, value in unit.inputs.items() if name not in inputs.modelled)
+        lines = extent_of_block(origin) | _extent_of_inputs(dropped, origin)
+        unit.repository.skip(gap_of_stand_in(posixpath.basename(folder), unit.path_of_file, lines, PLAN_ADVICE))
+    outcome.inputs.append(inputs)
     outcome.provenance[Address(TERRAFORM, folder)] = provenance_of_arguments("", unit.inputs, origin)
     if unit.budget.has_unknown_path:
         from archlint.importers.expanders.hcl.unread_inputs import skip_unknown_files_of_unit
@@ -239,6 +249,19 @@ def _instances_among(members: Iterable[Instance | ModuleCall], root: Scope) -> I
             path = root.repository.path_of(member.origin.file)
             instance = str([(call.label, call.key) for call in member.calls])
             root.deployment.report_missing_module(member.copy.label, member.source, path, _extent_of(member), instance)
+        elif member.child and member.child.is_stand_in and member.child.module.addresses and member.block.origin:
+            _report_dropped_inputs(member, root.repository)
+
+
+def _report_dropped_inputs(call: ModuleCall, repository: Repository) -> None:
+    """Record as unread the version of a well-known module, and the inputs that its stand-in doesn't read."""
+    from archlint.importers.expanders.hcl.stand_ins import gap_of_stand_in
+
+    understood = {*modelled_arguments(call), *MODULE_META_ARGUMENTS} - {"source", "version"}
+    dropped = {name: attribute for name, attribute in call.block.attributes.items() if name not in understood}
+    own_lines = (extent_of_block(attribute.origin) for attribute in dropped.values() if attribute.origin)
+    lines = _extent_of_inputs(map(call.body.get, dropped), call.origin).union(extent_of_span(call.origin), *own_lines)
+    repository.skip(gap_of_stand_in(call.copy.label, repository.path_of(call.origin.file), lines, INIT_ADVICE))
 
 
 def _report_undrafted(instances: Iterable[Instance], folder: str, repository: Repository) -> None:
@@ -268,8 +291,13 @@ def _report_undrafted(instances: Iterable[Instance], folder: str, repository: Re
 
 def _extent_of(member: Instance | ModuleCall) -> Extent:
     """Return the lines of a member's block, and of the variables and locals that it takes its values from."""
-    values = list(walk_values(map(member.body.get, member.body.names())))
+    return extent_of_block(member.origin) | _extent_of_inputs(map(member.body.get, member.body.names()), member.origin)
+
+
+def _extent_of_inputs(inputs: Iterable[Value], origin: Origin) -> Extent:
+    """Return the lines that set these values, and those that the unknown ones are computed from."""
+    values = list(walk_values(inputs))
     origins = {value.origin for value in values if value.origin}
-    feeds = feeds_of((value for value in values if value.is_unknown), member.origin)
+    feeds = feeds_of((value for value in values if value.is_unknown), origin)
     feeding_lines = (extent_of_span(feed.origin) for feed in feeds)
-    return extent_of_block(member.origin).union(*map(extent_of_block, origins), *feeding_lines)
+    return frozenset().union(*map(extent_of_block, origins), *feeding_lines)

@@ -14,6 +14,7 @@ from archlint.manifest.text.credentials import names_a_secret
 from archlint.production.identity import TERRAFORM, Address
 from archlint.production.inputs import Inputs, RootVariables
 from archlint.production.parts import UNKNOWN, Origin, Part
+from archlint.records import replace
 
 
 def inputs_in(members: Iterable[Instance | ModuleCall], root: str) -> Iterator[Inputs]:
@@ -26,14 +27,24 @@ def inputs_in(members: Iterable[Instance | ModuleCall], root: str) -> Iterator[I
             is_unread = member.block.type == "resource" and is_undrafted(member.type) and not is_needed(member)
             if not is_unread:
                 continue
-            address = address_of(member, root)
+            yield _inputs_without_secrets(address_of(member, root), _argument_values(member.body), member.origin)
         else:
             is_remote = member.child is None or member.child.is_stand_in
             # A call without an origin is inside a remote module, so the user didn't write it.
             if member.block.origin is None or not is_remote:
                 continue
             address = Address(TERRAFORM, root, modules=tuple((call.label, call.key) for call in member.calls))
-        yield _inputs_without_secrets(address, _argument_values(member.body), member.origin)
+            inputs = _inputs_without_secrets(address, _argument_values(member.body), member.origin)
+            yield replace(inputs, modelled=modelled_arguments(member))
+
+
+def modelled_arguments(call: ModuleCall) -> tuple[str, ...]:
+    """Return the arguments of a call that the stand-in of a well-known module reads."""
+    if call.is_missing or call.child is None:
+        return ()
+    from archlint.importers.expanders.hcl.stand_ins import modelled_inputs
+
+    return modelled_inputs(call.child.module, call.body.names())
 
 
 def inputs_of_unit(values: Mapping[str, Value], folder: str, origin: Origin) -> Inputs:

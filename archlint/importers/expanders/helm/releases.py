@@ -369,7 +369,8 @@ class Charts:
         reason = f"chart '{release.chart_name}' is not in the repository"
         advice = "run `helm dependency build`" if alias else PULL_ADVICE
         is_helper = is_auxiliary("chart", release.chart_name)
-        gap = Gap(path, CHART, reason, advice, name=alias or name, is_auxiliary=is_helper)
+        chart = (f"{release.source}/{release.chart_name}", release.version)
+        gap = Gap(path, CHART, reason, advice, name=alias or name, is_auxiliary=is_helper, chart=chart)
 
         known_objects = objects_of_known(release, alias or release.chart_name, values)
         if known_objects is not None:

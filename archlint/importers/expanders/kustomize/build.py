@@ -75,7 +75,7 @@ class Build:
         self.gaps[gap] = None
         self.is_partial = True
 
-    def _record_patch_of_unread_object(self, patch: Part) -> None:
+    def record_patch_of_unread_object(self, patch: Part) -> None:
         """Record the lines of a patch as input of each remote base and plugin of the build."""
         # The effect of a patch on an object that was not read is not known.
         distinct_gaps = {(gap.path, gap.key): gap for gap in self.gaps if gap.form in (REMOTE_BASE, PLUGIN)}
@@ -106,7 +106,7 @@ class Build:
             chosen = [named] if named else []
         # The target may be in a base that wasn't read.
         if not chosen and self.is_partial:
-            self._record_patch_of_unread_object(patch)
+            self.record_patch_of_unread_object(patch)
             chosen = self._assume_target(patch, target)
         patched = {resource: self._patched(resource, patch, entry["options"]) for resource in chosen}
         # An object that the patch deletes maps to None.

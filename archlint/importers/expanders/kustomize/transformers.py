@@ -207,6 +207,8 @@ def set_images(build: Build, entries: Part, fields: Sequence[Part] = ()) -> None
         """Return the field with the image entries applied if it is the image of a container."""
         return with_all_entries(part) if part.name == "image" and parent in ("containers", "initContainers") else part
 
+    for tag in filter(None, (entry["newTag"] for entry in entries.each())):
+        build.record_patch_of_unread_object(tag)
     if entries.is_list:
         build.resources = [resource.with_part(mapped(resource.part, update_field)) for resource in build.resources]
         other_specs = (field for field in fields or build.configured("images") if not _is_container_image_field(field))

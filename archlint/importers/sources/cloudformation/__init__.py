@@ -28,6 +28,7 @@ from archlint.importers.sources.cloudformation.template import Template, is_temp
 from archlint.name_words import words_of_name
 from archlint.production.certainty import Guess
 from archlint.production.identity import CLOUDFORMATION, Address
+from archlint.production.inputs import Inputs
 from archlint.production.model import tracers_of
 from archlint.production.parts import Fields, Part, SourceFile
 from archlint.production.values import Value
@@ -75,6 +76,9 @@ def draft_from(sources: Sources, draft: Draft) -> None:
                 resource.address = address
                 # Tracing the inputs of the resource's unknown settings is deferred until they are needed.
                 tracers_of(draft.production)[address] = partial(provenance_of, part, template)
+        if variables := template.part.at("Globals", "Function", "Environment"):  # `with_globals` drops these
+            shared = Address(CLOUDFORMATION, path, "Environment", "Globals", modules=template.stacks)
+            draft.production.inputs.append(Inputs(shared, template.resolved(variables), variables.origin))
         conditional = (name for name, part in template.part["Resources"].items() if part["Condition"])
         draft.production.conditional += (_address_of(template, path, name) for name in conditional)
         _record_hidden_alarms_and_costs(template, cloud, draft)

@@ -18,6 +18,7 @@ from archlint.importers.sources.compose.mounts import mounted_files
 from archlint.importers.sources.compose.project import Project
 from archlint.importers.sources.compose.service import Service
 from archlint.importers.sources.compose.volumes import Volume, volume_of
+from archlint.knowledge.words import word_set
 from archlint.production.identity import COMPOSE, PROJECT_NAME, Address
 from archlint.production.inputs import Inputs
 from archlint.production.model import Production, Reference
@@ -27,6 +28,7 @@ from archlint.production.values import Value
 
 _SETTINGS = (
     "image",
+    "hostname",
     "restart",
     "deploy",
     "mem_limit",
@@ -37,7 +39,9 @@ _SETTINGS = (
     "depends_on",
 )
 _SYSTEM_PATH = re.compile(r"/(?:$|(?:proc|sys|dev|run|tmp|var/run|lib/modules|etc/(?:localtime|timezone))(?:/|$))")
-_FILE = re.compile(r"(?:[^/]\.(?!(?:com|org|net|io)$)[a-z]\w{1,9}|/\.env)$")
+_FILE = re.compile(
+    r"(?:[^/]\.(?!(?:com|org|net|io)$)[a-z]\w{1,9}|/\.env|/id_\w+|_keys|_hosts|[a-z]file|passwd|crontab)$"
+)
 
 
 def deployed(
@@ -120,11 +124,11 @@ def _settings(service: Service, project: Project) -> Part:
     words = [part.with_value(word) for part, word in service.arguments]
     settings["command"] = placed(words, spec["command"].origin or service.origin)
     settings["networks"] = list(service.networks or ["default"])
-    # An env file may hold secrets, so its variables are left out.
+    # An env file may hold secrets, so only its switches count.
     settings["environment"] = {
         name: placed((variable.text and variable.text.known) or UNKNOWN, variable.origin)
         for name, variable in service.environment.items()
-        if variable.is_inline
+        if variable.is_inline or (variable.text and variable.text.value.lower() in word_set("value of a switch"))
     }
     settings["ports"] = [{"target_port": _target_port(item)} for item in spec["ports"].each()]
 

@@ -58,7 +58,7 @@ def test_following_the_advice_gives_a_verdict(gate, name, step):
     edit(*step["change"])
     gate(*FILES)
     assert not_judged(gate.report) == [step["change"][0]]
-    assert step["advice"] in gate.report["since"]["files"][0]["advice"]
+    assert step["advice"].lower() in gate.report["since"]["files"][0]["advice"].lower()
     write(files)
     for change in step.get("edits", ()):
         edit(*change)

@@ -101,7 +101,7 @@ def test_the_file_is_named_and_both_steps_end_that_without_dropping_other_files(
     before = change_all("")
     assert not_judged(gate.report) == [path]
     compared = {name for name, verdict in before.items() if verdict["status"] == "compared"}
-    to_read, to_skip = before[path]["advice"].split("Otherwise")
+    to_read, to_skip = re.sub(r"^Review the edits to .*?\. ", "", before[path]["advice"]).split("Otherwise")
     steps = {to_skip: compared}
     if "--from" in to_read:
         assert verdicts(gate, *configuration_in(to_read).split())[path]["status"] == "compared"
@@ -129,6 +129,14 @@ def test_the_file_is_named_and_both_steps_end_that_without_dropping_other_files(
 def test_a_file_without_a_sign_or_marked_otherwise_passes(gate, path, text):
     lower_last_file(CHART | {path: text})
     assert verdicts(gate)[path]["status"] in ("other-environment", "unused")
+
+
+@pytest.mark.parametrize(("restart", "status"), [("always", "not-judged"), ("'no'", "unused")])
+def test_a_restarted_database_with_a_host_folder_is_a_sign(gate, restart, status):
+    database = f"services:\n  db:\n    image: mongo:7\n    restart: {restart}\n    volumes:\n      - ./rows:/data/db\n"
+    commit({"docker-compose.yml": WEB, "extra.yml": database})
+    edit("extra.yml", ":/data/db", ":/data")
+    assert verdicts(gate)["extra.yml"]["status"] == status
 
 
 def test_a_module_that_only_tests_for_production_passes(gate):

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
 
-from tests.support.gate.repository import commit, edit
+from tests.support.gate.repository import commit, edit, write
 from tests.support.gate.running import FILES, not_judged
 from tests.support.gate.steps import SINCE, WEB
 
@@ -153,3 +155,36 @@ def test_the_comment_has_the_note(archlint):
     commit(SYSTEM)
     edit("k8s/shop.yaml", *FLAG)
     assert "no check reads" in archlint("check", *FILES, *SINCE, "--format", "markdown").out
+
+
+@pytest.mark.parametrize(
+    ("name", "old", "new", "blocks"),
+    [
+        ("SPRING_JPA_HIBERNATE_DDL_AUTO", "validate", "create", True),
+        ("SPRING_JPA_HIBERNATE_DDLAUTO", None, "create-drop", True),
+        ("TYPEORM_SYNCHRONIZE", "false", "true", True),
+        ("SPRING_FLYWAY_CLEANDISABLED", "true", "false", True),
+        ("SPRING_JPA_HIBERNATE_DDL_AUTO", "validate", "update", False),
+        ("TYPEORM_SYNCHRONIZE", None, "false", False),
+        ("DB_SYNCHRONIZE", "false", "true", False),
+        ("RESETDB", None, "true", False),
+        ("RATELIMIT_ENABLED", "true", "false", False),
+        ("circuitBreakerEnabled", "true", "false", False),
+    ],
+)
+def test_a_variable_that_may_wipe_a_schema_or_switch_off_a_safeguard_never_passes(gate, name, old, new, blocks):
+    before = RELEASE.replace("env: {", f'env: {{{name}: "{old}", ') if old else RELEASE
+    commit({"k8s/web.yaml": WEB, "k8s/shop.yaml": before})
+    write({"k8s/shop.yaml": RELEASE.replace("env: {", f'env: {{{name}: "{new}", ')})
+    assert [finding["code"] for finding in gate(*FILES)] == (["CHG007"] if blocks else [])
+    assert not_judged(gate.report) == ["k8s/shop.yaml"]
+
+
+@pytest.mark.parametrize(("moved", "passes"), [("shards: 8\n", True), ("shards: 2\n", False), ("other: 8\n", False)])
+def test_a_moved_values_file_passes_if_its_release_keeps_its_values(gate, moved, passes):
+    helmfile = "releases:\n  - name: shop\n    chart: acme/shop\n    version: 1.0.0\n    values: [values/shop.yaml]\n"
+    commit({"k8s/web.yaml": WEB, "helmfile.yaml": helmfile, "values/shop.yaml": "shards: 8\n"})
+    Path("values/shop.yaml").unlink()
+    write({"helmfile.yaml": helmfile.replace("values/shop", "shop/values"), "shop/values.yaml": moved})
+    assert not gate(*FILES)
+    assert (not not_judged(gate.report)) is passes
