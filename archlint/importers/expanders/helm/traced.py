@@ -9,7 +9,7 @@ from typing import Any
 
 from archlint.importers.expanders.helm.values import as_helm_reads
 from archlint.importers.reading.tokens import TOKEN
-from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Part
+from archlint.production.parts import UNKNOWN_TEXT, Part, Unknown
 
 _RENAMING = ("nameOverride", "fullnameOverride")
 """These keys are in the names of all objects of a chart, so they are the origin of none."""
@@ -150,7 +150,7 @@ def traced(part: Part) -> Any:
         if part.name in _RENAMING:
             return value
         result = Text(value)
-    elif value is UNKNOWN:
+    elif isinstance(value, Unknown):
         result = Text(UNKNOWN_TEXT)
     elif isinstance(value, bool) or not isinstance(value, int | float):
         return value

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from archlint.importers.expanders.hcl.language.limits import check_size
 from archlint.importers.reading.tokens import TOKEN, is_set_by_pipeline
-from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Origin, Part
+from archlint.production.parts import UNKNOWN_TEXT, Origin, Part
 from archlint.records import dataclass
 
 _FLAGS = {
@@ -255,7 +255,7 @@ def value_of_part(part: Part) -> Value:
         and source.file.text[source.start : source.end] == part.value
     ):
         return Value(_FLAGS[part.value], part.origin)
-    is_unknown = part.value is UNKNOWN or (type(part.value) in (int, float) and not abs(part.value) <= _MAX_NUMBER)
+    is_unknown = part.is_unknown or (type(part.value) in (int, float) and not abs(part.value) <= _MAX_NUMBER)
     return NOT_KNOWN if is_unknown else from_plain_data(part.value).at(part.origin)
 
 
