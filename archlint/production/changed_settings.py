@@ -103,19 +103,23 @@ def _variables(production: Production, component: str) -> list[Setting]:
 
 def _edited_settings(before: _Thing | None, after: _Thing | None, prefix: tuple[str, ...] = ()) -> Iterator[Setting]:
     """Yield each single value that differs, including the flags of commands and the lines of embedded files."""
-    for edit in edits_below(_root(before, after, prefix)):
-        has_other_value = edit.is_single and not edit.after.is_list and plain(edit.before) != plain(edit.after)
-        singles = [edit] if has_other_value else []
-        for setting in (*(() if edit.is_item else embedded_edits(edit)), *singles):
+    for edit in edits_below(_whole_edit(before, after, prefix)):
+        settings = [] if edit.is_item else list(embedded_edits(edit))
+        if edit.is_single and not edit.after.is_list and plain(edit.before) != plain(edit.after):
+            settings.append(edit)
+        for setting in settings:
             part = setting.after or setting.before
             yield Setting(path_of(setting.keys), str(plain(part)), part.origin)
 
 
-def _root(before: _Thing | None, after: _Thing | None, keys: tuple[str, ...] = ()) -> ValueEdit:
+def _whole_edit(before: _Thing | None, after: _Thing | None, keys: tuple[str, ...] = ()) -> ValueEdit:
+    """Return the edit of a whole thing. A revision that doesn't have it gets an absent value."""
     thing = after or before
     assert thing is not None
     absent = _body(thing).with_value(None)
-    return ValueEdit(_body(before) if before else absent, _body(after) if after else absent, keys, keys)
+    old_body = _body(before) if before else absent
+    new_body = _body(after) if after else absent
+    return ValueEdit(old_body, new_body, keys=keys, path=keys)
 
 
 def _body(thing: _Thing) -> Part:
@@ -134,7 +138,7 @@ def _text_of(thing: _Thing | None) -> str:
     """Return the thing's name and all its values. Its namespace is left out, because its neighbours share that."""
     if thing is None:
         return ""
-    parts = (edit.after for edit in edits_below(_root(None, thing)) if edit.keys[-1:] != ("namespace",))
+    parts = (edit.after for edit in edits_below(_whole_edit(None, thing)) if edit.keys[-1:] != ("namespace",))
     texts = (part.value.text if isinstance(part.value, Link) else part.text() for part in parts)
     return " ".join(filter(None, (thing.address.name, *texts)))
 

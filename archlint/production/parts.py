@@ -75,15 +75,10 @@ class SyntaxFault(SourceError):  # noqa: N818
     """A syntax error that any parser would reject, as opposed to a limitation of archlint."""
 
 
-class SourceFile(ABC):
-    """One file under the name that reports use. `path` is None for standard input."""
+class ReadOnce:
+    """A file that keeps what each reader has made of it."""
 
-    def __init__(self, name: str, text: str, path: str | None = None) -> None:
-        self.name = name
-        self.text = text
-        self.path = path
-
-    def read_with(self, reader: Callable[[SourceFile], T]) -> T:
+    def read_with(self, reader: Callable[[Self], T]) -> T:
         """Return `reader(self)`, computed only once for each reader. The caller must not change the result."""
         if reader not in self._reader_results:
             self._reader_results[reader] = reader(self)
@@ -94,6 +89,15 @@ class SourceFile(ABC):
     def _reader_results(self) -> dict[object, Any]:
         """Return the cache of `read_with`, by reader."""
         return {}
+
+
+class SourceFile(ReadOnce, ABC):
+    """One file under the name that reports use. `path` is None for standard input."""
+
+    def __init__(self, name: str, text: str, path: str | None = None) -> None:
+        self.name = name
+        self.text = text
+        self.path = path
 
     @cached_property
     def lines(self) -> Lines:

@@ -14,6 +14,7 @@ from archlint.production.naming import name_address, name_list
 if TYPE_CHECKING:
     from archlint.checks.changes.cuts import Cut
     from archlint.checks.changes.queue_names import AbandonedQueue, HalfRename
+    from archlint.production.resources import Resource
 
 _LOWER_LIMITS = {
     "capacity": "the remaining capacity can handle peak load",
@@ -157,16 +158,7 @@ def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
     yield from map(_abandoned_queue_finding, abandoned_queues(revisions))
     for change in revisions.resources:
         if (old := change.before) and (edit := unproven_mount_edit(old, change.after, revisions)):
-            yield FileFinding(
-                at=(change.after or old).origin,
-                about=change.address,
-                rule="lost-support",
-                is_removed=change.after is None,
-                summary=f"mount `{old.address.key}` of '{old.label}' {edit}",
-                message=f"The mount `{old.address.key}` of '{old.label}' {edit}. "
-                "That is safe only if the service can still read and write all the files that it needs",
-                remedy=either(_CONFIRM, "Revert the change"),
-            )
+            yield _mount_finding(old, change.after, edit)
     for thing in revisions.deleted:
         if name := cut_by_deletion(thing, revisions):
             yield FileFinding(
@@ -210,6 +202,19 @@ def _abandoned_queue_finding(queue: AbandonedQueue) -> FileFinding:
         message=f"'{former.component}' no longer uses queue '{queue.name}', and {remaining_text}. "
         "That is safe only if no messages need to go through that queue",
         quoted=(queue.name,),
+        remedy=either(_CONFIRM, "Revert the change"),
+    )
+
+
+def _mount_finding(old: Resource, new: Resource | None, edit: str) -> FileFinding:
+    return FileFinding(
+        at=(new or old).origin,
+        about=(new or old).address,
+        rule="lost-support",
+        is_removed=new is None,
+        summary=f"mount `{old.address.key}` of '{old.label}' {edit}",
+        message=f"The mount `{old.address.key}` of '{old.label}' {edit}. "
+        "That is safe only if the service can still read and write all the files that it needs",
         remedy=either(_CONFIRM, "Revert the change"),
     )
 

@@ -130,11 +130,12 @@ def compose_findings(old: Resource, new: Resource, revisions: Revisions) -> Iter
     if not old.get("name") or not differs(old.get("name").part, new.get("name", "folder").part):
         return
     key = "source" if old.get("source") and new.get("source") else "name"
-    before, after = (side.get(key).part for side in (old, new))
+    before = old.get(key).part
+    after = new.get(key).part
     if differs(before, after):  # an equal `source` in a Compose file that has moved may be deployed as before
         is_same_kind = bool(old.get("source")) == bool(new.get("source"))
         edit = f"the volume's {edit_of(key, before, after)}" if is_same_kind else "another type of mount replaces it"
-        service = Address(old.address.format, old.address.scope, "service", old.label)
+        service = _service_of(old)
         yield FileFinding(
             at=new.origin,
             summary=f"'{new.label}' will start with an empty volume",
@@ -150,13 +151,18 @@ def unproven_mount_edit(old: Resource, new: Resource | None, revisions: Revision
     if old.address.type != "volume" or old.get("read_only"):
         return None
     if new is None:
-        service = revisions.new_address(Address(old.address.format, old.address.scope, "service", old.label))
+        service = revisions.new_address(_service_of(old))
         remains = any(resource.address == service for resource in revisions.after.resources)
         return "is removed" if remains and not revisions.is_out_of_sight(old) else None
     if new.address.key != old.address.key:
         return f"moves from {old.address.key} to {new.address.key}"
-    before, after = (side.get("name", "folder").part for side in (old, new))
+    before = old.get("name", "folder").part
+    after = new.get("name", "folder").part
     spells_out_project = gaps_of(before.value, after.value) == (PROJECT_NAME,)
     if differs(before, after) or (is_undecided(before, after) and not spells_out_project):
         return None if any(compose_findings(old, new, revisions)) else "gets another source"
     return "becomes read-only" if new.get("read_only") else None
+
+
+def _service_of(mount: Resource) -> Address:
+    return Address(mount.address.format, mount.address.scope, "service", mount.label)

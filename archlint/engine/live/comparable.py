@@ -59,7 +59,8 @@ def import_comparable(
     notes = []
 
     # Adding or removing a workload must not change the guess of another one's source folder.
-    old, new = (_has_source(side) for side in (base or imported, imported))
+    old = _has_source(base or imported)
+    new = _has_source(imported)
     if old.keys() != new.keys() and any(old[name] != new[name] for name in old if name in new):
         choice = replace(choice, had_source=tuple(old.items()))
         imported = read(sources, choice)

@@ -101,12 +101,20 @@ def sign_of_development(layout: Layout, project_or_layer: Layer | Project) -> st
     services = [service for service in project_or_layer.services if not service.has_profile]
     tools = {service.name: tool for service in services for tool in _TOOLS if _TOOLS[tool].search(service.image)}
     others = [service for service in services if service.name not in tools]
-    # How the application runs always decides. A tool may be left in production too, so it is weighed: twice if in use.
-    signs = [f"'{service.name}' {sign}" for service in others for sign in _signs_of_development(service)]
+    # How the application runs always decides. A tool may be left in production too, so it is weighed.
+    for service in others:
+        if sign := next(_signs_of_development(service), None):
+            return f"'{service.name}' {sign}"
+    if tools and _weight_of_tools(set(tools), others) >= _count_signs_of_production(layout, project_or_layer, others):
+        name = next(iter(tools))
+        return f"'{name}' is {tools[name]}"
+    return None
+
+
+def _weight_of_tools(names: set[str], others: list[ComposeService]) -> int:
+    """Count each tool once, or twice if another service's variables name it."""
     hosts = {host for service in others for _, value, _ in service.variables for host in re.findall(r"[\w.-]+", value)}
-    if tools and len(tools) + len(hosts & tools.keys()) >= _count_signs_of_production(layout, project_or_layer, others):
-        signs += (f"'{name}' is {tool}" for name, tool in tools.items())
-    return next(iter(signs), None)
+    return len(names) + len(names & hosts)
 
 
 def _count_signs_of_production(layout: Layout, project: Layer | Project, services: list[ComposeService]) -> int:

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from functools import cache, cached_property
 from typing import TYPE_CHECKING
 
+from archlint.analysis.formulas.thresholds import exceeds
 from archlint.engine.gate.diff.declared_values import (
     as_base_rewrites,
     newly_declared_links,
@@ -175,7 +176,7 @@ def _is_updated_peak(field: ChangedField) -> bool:
     if not is_peak or not isinstance(base, int | float) or not isinstance(head, int | float):
         return False
     # Rates per second are rounded, so `400/min` is slightly more than twice `200/min`.
-    return 0 < base < head and round(head / base, 9) <= _MAX_PEAK_GROWTH
+    return 0 < base < head and not exceeds(head, _MAX_PEAK_GROWTH * base)
 
 
 def _attempts_in(field: ChangedField) -> Iterator[ChangedField]:

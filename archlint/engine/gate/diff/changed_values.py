@@ -73,9 +73,9 @@ def _with_renamed_blocks(file: ChangedFile) -> Iterator[tuple[_Written | None, _
             continue
         hunk = file.replaced[new.line]
         candidates = [] if old else deleted.get((hunk, new.key), [])
-        is_near = [candidate for candidate in candidates if file.deleted[candidate.line] == new.line]
+        near = [candidate for candidate in candidates if file.deleted[candidate.line] == new.line]
         same = [candidate for candidate in candidates if candidate.text == new.text]
-        if former := next(iter(same or is_near), None):
+        if former := next(iter(same or near), None):
             candidates.remove(former)
         if former and not same and len(hunk) > _MAX_HUNK_LINES:
             former = former._replace(text="")

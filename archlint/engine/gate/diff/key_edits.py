@@ -8,7 +8,7 @@ from collections.abc import Iterable, Sequence
 from archlint.engine.gate.diff.line_values import ComputedValue, edits_on_lines
 from archlint.engine.gate.diff.lines import TEMPLATE_CODE, ChangedFile
 from archlint.production.parts import Fields, Origin, Part, SourceError
-from archlint.production.value_edits import ValueEdit, edits_below
+from archlint.production.value_edits import ValueEdit, edits_below, single_edits
 
 HCL_FILES = (".tf", ".tofu", ".tfvars", ".hcl")
 _DATA_FILES = (".yaml", ".yml", ".json", ".toml")
@@ -25,12 +25,16 @@ def edits_in(file: ChangedFile) -> list[ValueEdit]:
     return file.read_with(_edits_in)
 
 
+def single_edits_in(file: ChangedFile) -> list[ValueEdit]:
+    return [edit for edit in edits_in(file) if edit.is_single]
+
+
 def _edits_in(file: ChangedFile) -> list[ValueEdit]:
     changed = [*(file.base[line - 1] for line in file.deleted), *(file.head[line - 1] for line in file.replaced)]
     # A template also runs the code in comments, which a parser drops.
     if not any(map(TEMPLATE_CODE.search, changed)):
-        base = tree_of(file.name, file.base)
-        head = tree_of(file.name, file.head)
+        base = _tree_of(file.name, file.base)
+        head = _tree_of(file.name, file.head)
         if base is not None and head is not None:
             return list(edits_below(ValueEdit(base, head)))
     return edits_on_lines(file, file.deleted, file.replaced)
@@ -38,13 +42,13 @@ def _edits_in(file: ChangedFile) -> list[ValueEdit]:
 
 def values_in(path: str, lines: Sequence[str]) -> list[ValueEdit] | None:
     """Return the single values of a file, as if they were added, or None if the file can't be parsed."""
-    tree = tree_of(path, lines)
+    tree = _tree_of(path, lines)
     if tree is None:
         return None
-    return [edit for edit in edits_below(ValueEdit(tree.with_value(None), tree)) if edit.is_single]
+    return single_edits(tree.with_value(None), tree)
 
 
-def tree_of(path: str, lines: Sequence[str]) -> Part | None:
+def _tree_of(path: str, lines: Sequence[str]) -> Part | None:
     """Return the content of a YAML, JSON, TOML or HCL file, or None if it has another format or doesn't parse."""
     from archlint.importers.reading.files import ParsedFile
 
@@ -69,7 +73,8 @@ def _by_object(documents: Iterable[Part]) -> Fields:
             if key not in siblings:
                 siblings.put(key, document.with_value(Fields()))
             siblings = siblings[key]
-        siblings.put(f"document({sum(map(bool, map(_POSITION.fullmatch, siblings)))})", document)
+        namesakes = [key for key in siblings if _POSITION.fullmatch(key)]
+        siblings.put(f"document({len(namesakes)})", document)
     return root
 
 

@@ -72,7 +72,8 @@ def _values_on(name: str, lines: Sequence[str], numbers: Iterable[int]) -> Itera
     file = ParsedFile(name, "\n".join(lines))
     starts = [0, *(match.end() for match in re.finditer("\n", file.text))]
     # The name of a variable belongs to the path of the value below it.
-    for number in dict.fromkeys(number + _names_next_value(lines, number) for number in numbers):
+    value_lines = (number + 1 if _names_next_value(lines, number) else number for number in numbers)
+    for number in dict.fromkeys(value_lines):
         text = lines[number - 1]
         is_comment = not without_comment(text).strip() and not text.startswith("#!")
         if is_comment and not TEMPLATE_CODE.search(text):

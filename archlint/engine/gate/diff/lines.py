@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Container, Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from difflib import SequenceMatcher
 from functools import cached_property
 from itertools import takewhile
 from operator import eq
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING
 
 from archlint.engine.gate.diff.secrets import secret_lines
 from archlint.files.boundary import reject_link_out
@@ -16,12 +16,12 @@ from archlint.files.errors import UsageError
 from archlint.knowledge.words import word_set
 from archlint.manifest.text.credentials import names_a_secret
 from archlint.manifest.text.decoding import decode_text
+from archlint.production.parts import ReadOnce
 
 if TYPE_CHECKING:
     from archlint.files.revision import Difference
     from archlint.files.tree import Tree
 
-T = TypeVar("T")
 TEMPLATE_CODE = re.compile(r"\{\{|\{%|<%|#@")
 """Go, Jinja, ERB and ytt run such code also in a comment."""
 _MAX_FILE_BYTES = 16 * 1024 * 1024
@@ -36,7 +36,7 @@ NUMBER_OR_BOOLEAN = re.compile(r"-?\d[\d.]{0,11}[A-Za-z%/]{0,4}|true|false")
 _SWITCH = re.compile(r"[A-Za-z]{1,40}=(?:true|false)")
 
 
-class ChangedFile:
+class ChangedFile(ReadOnce):
     """The base and head lines of one file. Lines count from 1. A file is empty in a revision that does not have it."""
 
     def __init__(self, name: str, revision: Difference) -> None:
@@ -70,17 +70,6 @@ class ChangedFile:
             is_line_by_line = end - start == head_end - head_start
             first = head[min(head_start, len(head) - 1)]
             yield from head[head_start:head_end] if is_line_by_line else [first] * (end - start)
-
-    def read_with(self, reader: Callable[[ChangedFile], T]) -> T:
-        """Return `reader(self)`, computed only once for each reader."""
-        if reader not in self._reader_results:
-            self._reader_results[reader] = reader(self)
-        result: T = self._reader_results[reader]
-        return result
-
-    @cached_property
-    def _reader_results(self) -> dict[object, Any]:
-        return {}
 
     @cached_property
     def base_secrets(self) -> set[int]:

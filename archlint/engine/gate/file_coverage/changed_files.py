@@ -120,10 +120,11 @@ class ChangedFileVerdicts:
         from archlint.engine.gate.file_coverage.unread_parts import UnreadParts
 
         places = with_folders(path)
-        sides = (self._base_inventory.unread_inputs, self._head_inventory.unread_inputs)
-        return UnreadParts(
-            *([part for part in side if part.path in places and self._counts(part, touched_ids)] for side in sides)
-        )
+
+        def parts_in(inventory: Contents) -> list[UnreadInput]:
+            return [part for part in inventory.unread_inputs if part.path in places and self._counts(part, touched_ids)]
+
+        return UnreadParts(parts_in(self._base_inventory), parts_in(self._head_inventory))
 
     def _has_routine_image_tags_only(self, path: str) -> bool:
         is_tags_only = changes_only_image_tags(self._file(path))
@@ -314,9 +315,9 @@ class ChangedFileVerdicts:
             return {}
         if all(map(self._has_routine_image_tags_only, compared)):
             return {}
-        changes = list(self._unreported_parts_with_changed_inputs(verdicts))
-        open_parts = [part for part, pair in changes if self._harmless.classify(pair.edits()).open_edits]
-        edits = self._harmless.classify([edit for _, pair in changes for edit in pair.edits()])
+        changes = [(part, pair.edits()) for part, pair in self._unreported_parts_with_changed_inputs(verdicts)]
+        open_parts = [part for part, own_edits in changes if self._harmless.classify(own_edits).open_edits]
+        edits = self._harmless.classify([edit for _, own_edits in changes for edit in own_edits])
         if open_parts:
             return {suspect: edits.applied_to(_unchecked_verdict(suspect, open_parts)) for suspect in suspects}
         if not (edits.kinds or edits.upgrades) or any(verdicts[suspect].note for suspect in suspects):

@@ -9,7 +9,7 @@ from functools import cache, cached_property
 
 from archlint.engine.findings.results import FileVerdict
 from archlint.engine.gate.context import GateContext
-from archlint.engine.gate.diff.key_edits import HCL_FILES, edits_in, steps_of, values_in
+from archlint.engine.gate.diff.key_edits import HCL_FILES, single_edits_in, steps_of, values_in
 from archlint.engine.gate.diff.line_values import ComputedValue, lines_above
 from archlint.engine.gate.file_coverage.edit_kinds import (
     UPGRADES,
@@ -97,7 +97,7 @@ class HarmlessEdits:
             return _NOT_UNDERSTOOD
         if not any(file.base) or not any(file.head):
             return self._in_moved_values(path, parts)
-        all_edits = [edit for edit in edits_in(file) if edit.is_single]
+        all_edits = single_edits_in(file)
         edits = [edit for edit in all_edits if parts == WHOLE_FILE or any(parts.fed_by(edit, file))]
         if all_edits and not edits:
             return _NOT_UNDERSTOOD
@@ -116,7 +116,7 @@ class HarmlessEdits:
     def upgrades_datastore(self, path: str, parts: UnreadParts = WHOLE_FILE) -> bool:
         """Return whether an edited image tag of the file gives a datastore or broker another major version."""
         file = self._file(path)
-        return any(upgrades_datastore(edit, parts.charts_of(edit, file)) for edit in edits_in(file) if edit.is_single)
+        return any(upgrades_datastore(edit, parts.charts_of(edit, file)) for edit in single_edits_in(file))
 
     def classify(self, edits: Sequence[ValueEdit], path: str = "", parts: UnreadParts = WHOLE_FILE) -> UnreadEdits:
         """Classify edits. `path` is the file that has them, unless they are evaluated inputs."""
@@ -129,12 +129,12 @@ class HarmlessEdits:
             kind = self._kind(edit, path, charts, _MAX_HOPS, is_read=parts != WHOLE_FILE)
             if kind is None and adds_domain and self._kinds.of(edit, charts) is None:
                 kind = self._kinds.of(edit, charts, adds_domain=True)
-            if kind not in (None, UPGRADES):
-                kinds.add(str(kind))
-            elif kind and self._passes_upgrades and (upgrade := routine_upgrade(edit, charts)):
+            if kind == UPGRADES and self._passes_upgrades and (upgrade := routine_upgrade(edit, charts)):
                 upgrades.append(upgrade)
-            else:
+            elif kind is None or kind == UPGRADES:
                 open_edits.append(edit)
+            else:
+                kinds.add(kind)
         return UnreadEdits(frozenset(kinds), tuple(upgrades), tuple(open_edits))
 
     def _moves_values(self, edit: ValueEdit) -> bool:

@@ -142,10 +142,10 @@ def _changes_production(path: str, revision: Revision, request: Request) -> bool
 
 
 def _upgrades_datastore(file: ChangedFile) -> bool:
-    from archlint.engine.gate.diff.key_edits import edits_in
+    from archlint.engine.gate.diff.key_edits import single_edits_in
     from archlint.engine.gate.file_coverage.edit_kinds import upgrades_datastore
 
-    return any(upgrades_datastore(edit) for edit in edits_in(file) if edit.is_single)
+    return any(map(upgrades_datastore, single_edits_in(file)))
 
 
 def settings_in(lines: Iterable[str], name: str) -> list[str]:

@@ -30,9 +30,10 @@ class UnreadParts(NamedTuple):
         )
 
     def charts_of(self, edit: ValueEdit, file: ChangedFile) -> ChartVersions:
-        return ChartVersions(
-            *(frozenset(part.chart for part in side if part.chart) for side in self.fed_by(edit, file))
-        )
+        fed = self.fed_by(edit, file)
+        base = frozenset(part.chart for part in fed.base if part.chart)
+        head = frozenset(part.chart for part in fed.head if part.chart)
+        return ChartVersions(base, head)
 
 
 WHOLE_FILE = UnreadParts()

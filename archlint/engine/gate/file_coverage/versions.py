@@ -18,7 +18,7 @@ _VERSION = re.compile(r"(?<![\d.])(\d{1,9}\.\d{1,9}(?:\.\d{1,9})?)(?!\.?\d)")
 _DIGEST = re.compile(r"@sha256:\w++")
 _NOT_ONE_RELEASE = re.compile(r"(?i)(?<!~)>|[<*|,]|\d\.x|\d[-.]?(?:alpha|beta|rc|pre|dev|snapshot)|\.\d++-\d")
 """Matches an open range or a pre-release."""
-_IMAGE_TAG = re.compile(r"(?::([\w.-]++))?(?:@sha256:\w++)?$")
+_IMAGE_TAG = re.compile(r"(?::[\w.-]++)?(?:@sha256:\w++)?$")
 _SERIES = re.compile(r"(?:v|pg)?(\d{1,4})(?:\.(\d++))?(?![a-f\d])")
 _POSTGRES_IN_TAG = re.compile(r"pg\d++")
 _NAMES_OF_IMAGE = ("repository", "newName", "name", "image")
@@ -41,8 +41,9 @@ class ChartVersions(NamedTuple):
 
     def takes_version_from(self, edit: ValueEdit) -> bool:
         """Return whether the edit sets a chart's version under any key, such as a template's variable."""
-        changed = ({version for _, version in side} for side in (self.base - self.head, self.head - self.base))
-        return all(part.text() in versions for part, versions in zip((edit.before, edit.after), changed, strict=True))
+        old_versions = {version for _, version in self.base - self.head}
+        new_versions = {version for _, version in self.head - self.base}
+        return edit.before.text() in old_versions and edit.after.text() in new_versions
 
 
 class Upgrade(NamedTuple):
@@ -107,15 +108,15 @@ def changes_data_format(edit: ValueEdit, charts: ChartVersions) -> bool:
     words = next((words for words in map(_datastore_in, names) if words is not None), None)
     if not words:
         return False
-    has_two_numbers = not word_set("datastore with a two-part series").isdisjoint(words)
+    length = 1 if word_set("datastore with a two-part series").isdisjoint(words) else 2
     tags = (text.removeprefix(image_without_version(text)).lstrip(":") if is_image else text for text in texts)
-    return edit.is_added or len({_series_of(tag, has_two_numbers=has_two_numbers) for tag in tags}) > 1
+    return edit.is_added or len({_series_of(tag, length) for tag in tags}) > 1
 
 
-def _series_of(tag: str, *, has_two_numbers: bool) -> tuple[str, ...]:
+def _series_of(tag: str, length: int) -> tuple[str, ...]:
     """Return the numbers of a tag that stay the same within a major version. A commit or a digest has none."""
     match = _SERIES.match(tag)
-    numbers = match.groups("")[: 1 + has_two_numbers] if match else ()
+    numbers = match.groups("")[:length] if match else ()
     return (*numbers, *_POSTGRES_IN_TAG.findall(tag))
 
 

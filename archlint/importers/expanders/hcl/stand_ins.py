@@ -16,7 +16,7 @@ _ALL = "*"
 
 def modelled_inputs(stand_in: Module, names: Iterable[str]) -> tuple[str, ...]:
     """Return those of the given inputs that a stand-in reads. One that runs and stores nothing needs none of them."""
-    read = {name for body in stand_in.bodies for name in _inputs_of(body)}
+    read = _inputs_of_module(stand_in)
     return tuple(name for name in names if name in read or _ALL in read or not stand_in.addresses)
 
 
@@ -36,8 +36,11 @@ def _inputs_of(block: syntax.Block) -> set[str]:
 
 @cache
 def _inputs_of_known(source: str) -> frozenset[str]:
-    callee = our_modules("known").get(source) or our_modules("likely")[source]
-    return frozenset(name for body in callee.bodies for name in _inputs_of(body))
+    return _inputs_of_module(our_modules("known").get(source) or our_modules("likely")[source])
+
+
+def _inputs_of_module(module: Module) -> frozenset[str]:
+    return frozenset(name for body in module.bodies for name in _inputs_of(body))
 
 
 def _variables_in(expression: syntax.Expression) -> Iterator[str]:

@@ -192,8 +192,9 @@ def join_pieces(pieces: list[Any], separator: str) -> Any:
             texts.append(str(piece))
         elif piece is not NOTHING:
             texts.append(UNKNOWN.text)
-    gaps = (*gaps_of(*pieces), *_DYNAMIC_REFERENCE.findall(separator.join(texts)))
-    text = _DYNAMIC_REFERENCE.sub(UNKNOWN.text, separator.join(texts))
+    joined = separator.join(texts)
+    gaps = (*gaps_of(*pieces), *_DYNAMIC_REFERENCE.findall(joined))
+    text = _DYNAMIC_REFERENCE.sub(UNKNOWN.text, joined)
     if len(text) > MAX_TEXT:
         return Link(UNKNOWN.text, tuple(dict.fromkeys(targets)))
     return Link(text, tuple(dict.fromkeys(targets)), gaps) if "${" in text or targets else PartlyKnown(text, gaps)

@@ -189,11 +189,13 @@ def _volumes(service: Service, project: Project) -> Iterator[tuple[str, dict[str
         if (volume := project.section("volumes")[mount.source]).parts:
             device = {"source": UNKNOWN_TEXT} if volume.at("driver_opts", "device") else {}  # may be any host folder
             yield target, {**body, **device, "name": _volume_name(volume, project)}, item.origin
-        elif is_data_path(target) or not (mount.is_read_only or _FILE.search(target)):
-            key = "name" if is_data_path(target) and not mount.is_read_only else "folder"
-            if folder := _host_folder(mount, item, service):
-                source = PartlyKnown(posixpath.normpath(mount.source), gaps_of(folder))
-                yield target, {**body, key: folder, "source": source}, item.origin
+            continue
+        is_at_data_path = is_data_path(target)
+        may_be_writable_folder = not mount.is_read_only and not _FILE.search(target)
+        if (is_at_data_path or may_be_writable_folder) and (folder := _host_folder(mount, item, service)):
+            key = "name" if is_at_data_path and not mount.is_read_only else "folder"
+            source = PartlyKnown(posixpath.normpath(mount.source), gaps_of(folder))
+            yield target, {**body, key: folder, "source": source}, item.origin
 
 
 def _volume_name(volume: Layers, project: Project) -> str:
