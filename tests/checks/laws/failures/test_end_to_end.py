@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from archlint.engine.findings.results import Report
 from archlint.testing import lint
 
@@ -143,3 +145,12 @@ def test_published_slas_alone_do_not_miss_an_objective_narrowly() -> None:
     assert "LAW100" not in codes(narrow)
     assert needs(narrow, "LAW100") == ["measured.availability"]
     assert "LAW100" in codes(lint(f"{HEAD}{behind}{flow % '99.94%'}{CHANGES}"))
+
+
+@pytest.mark.parametrize("calls", ["{to: files}, {to: psp}", "{to: psp}, {to: files}"])
+@pytest.mark.parametrize(("sla", "blamed"), [("99.9%", "psp"), ("99.91%", "files")])
+def test_a_declared_sla_is_named_before_an_equal_published_one(calls: str, sla: str, blamed: str) -> None:
+    """Amazon S3 publishes an SLA of 99.9%."""
+    report = system(calls, f"psp: {{sla: {sla}}}", more="datastores: {files: {technology: s3}}\n")
+    (finding,) = (finding for finding in report.findings if finding.code == "LAW100")
+    assert finding.message.endswith(f"The largest source of downtime is then '{blamed}'")
