@@ -65,6 +65,7 @@ class Analyses:
         self.knowledge = knowledge
         self.today = today
         self.drafted = drafted
+        self._declared: Analyses | None = None
 
     @property
     def own_systems(self) -> list[System]:
@@ -81,12 +82,34 @@ class Analyses:
         analyses.load = load
         return analyses
 
+    @cached_property
+    def with_default_load(self) -> Analyses:
+        """Return the analyses at the peak load that all analysis commands use, which includes default rates."""
+        from archlint.analysis.load.rates.known_load import with_defaults
+
+        load = with_defaults(self.load)
+        if load is self.load or not (load.shares or load.forwards or load.for_each_message or self.load.open_links):
+            return self
+        analyses = self.under(load)
+        analyses._declared = self
+        # Neither depends on load, and `among_related` shares availability between systems.
+        analyses.single_failures = self.single_failures
+        analyses.availability = self.availability
+        return analyses
+
+    @property
+    def without_default_load(self) -> Analyses:
+        """Return the analyses at the declared load, which shows whether a result rests on a default."""
+        return self._declared or self
+
     def among_related(self, system: System) -> Analyses:
         """Return the analyses of just this system and those linked to it by references.
 
         Use it to divide a work budget without letting unrelated systems affect the result. What any system declares
         about shared locations and providers still applies.
         """
+        if self._declared is not None:
+            return self._declared.among_related(system).with_default_load
         return self._analyses_by_related_system[system]
 
     @cached_property
@@ -331,12 +354,8 @@ class Analyses:
     def costs(self) -> Costs:
         """Return the analysis of what each system costs a month, by component and flow."""
         from archlint.analysis.costs.system_costs import Costs
-        from archlint.analysis.load.rates.known_load import with_defaults
 
-        load = with_defaults(self.load)
-        # Where the manifest doesn't say how much is sent, the costs use an assumed load instead of none.
-        uses_default_rates = load.shares or load.forwards or load.for_each_message
-        analyses = self.under(load) if uses_default_rates else self
+        analyses = self.with_default_load
         return Costs(self.systems, self.knowledge, analyses.load, analyses.transfers)
 
     @cached_property

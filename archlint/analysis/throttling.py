@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.load.rates.known_load import with_defaults
 from archlint.analysis.usage.drain import Drain, drain
 from archlint.records import replace
 from archlint.system.elements import Consume
@@ -17,6 +16,5 @@ def drain_of(consume: Consume, analyses: Analyses, *, at_peak: bool) -> Drain:
     declared = drain(consume, analyses.capacity, analyses.latencies, at_peak=at_peak)
     if not any(map(analyses.load.traffic.may_be_for_batch, consume.consumer.calls)):
         return declared
-    assumed = analyses.under(with_defaults(analyses.load))
-    per_message = drain(consume, assumed.capacity, analyses.latencies, at_peak=at_peak)
+    per_message = drain(consume, analyses.with_default_load.capacity, analyses.latencies, at_peak=at_peak)
     return replace(declared, rate=per_message.rate, limited_by=per_message.limited_by)

@@ -45,6 +45,12 @@ class Saturated:
     load: float
     capacity: float
     _has_other_load: bool = False
+    _is_assumed: bool = False
+
+    @property
+    def is_assumed(self) -> bool:
+        """Return whether the declared load fits, so that only default rates saturate the component."""
+        return self._is_assumed
 
     @property
     def has_other_load(self) -> bool:
@@ -186,7 +192,13 @@ def _saturated_components(analyses: Analyses) -> dict[Element, Saturated]:
             uses[component] = use
     fullest_first = sorted(uses.items(), key=lambda item: -item[1].share)
     return {
-        component: Saturated(component.label, use.load, use.capacity, _has_other_load=bool(use.taken))
+        component: Saturated(
+            component.label,
+            use.load,
+            use.capacity,
+            _has_other_load=bool(use.taken),
+            _is_assumed=_saturated_use(component, analyses.without_default_load) is None,
+        )
         for component, use in fullest_first
     }
 

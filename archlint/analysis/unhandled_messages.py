@@ -89,13 +89,13 @@ def unhandled_in(analyses: Analyses, course: Timeline) -> list[Unhandled]:
     """
     automatic = (event for moment in course.moments if moment.by == "automatic" for event in moment.events)
     recovery_time = max((event.seconds or 0.0 for event in automatic), default=0.0)
-    before_recovery = _unhandled_by_consume(analyses, course.moments[0].end.answers) if recovery_time else {}
+    before_recovery = unhandled_by_consume(analyses, course.moments[0].end.answers) if recovery_time else {}
     recovered_too_late = {
         consume: _until(messages, recovery_time)
         for consume, messages in before_recovery.items()
         if _seconds_until_first_deadline(messages) < recovery_time
     }
-    never_recovered = _unhandled_by_consume(analyses, course.lasting.answers)
+    never_recovered = unhandled_by_consume(analyses, course.lasting.answers)
     return sorted((recovered_too_late | never_recovered).values(), key=_urgency)
 
 
@@ -106,7 +106,7 @@ def _until(messages: Unhandled, seconds: float) -> Unhandled:
     return replace(messages, deadlines=deadlines, max_lag=max_lag)
 
 
-def _unhandled_by_consume(analyses: Analyses, answers: FailureRates) -> dict[Consume, Unhandled]:
+def unhandled_by_consume(analyses: Analyses, answers: FailureRates) -> dict[Consume, Unhandled]:
     by_consume = {}
     for component in answers.touched:
         for consume in getattr(component, "consumes", ()):

@@ -88,7 +88,7 @@ def supplies(component: Component, load: Load, latencies: Latencies, new_connect
 
 
 def running_short(figures: OutageModel, end: Cascade, latencies: Latencies) -> Iterator[Supply]:
-    shortages = shortages_in(figures, end, latencies, figures.capacity.load)
+    shortages = shortages_in(figures, end, latencies)
     return (_supply(*shortage) for shortage in shortages if is_short(*shortage))
 
 

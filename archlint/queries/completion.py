@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import ClassVar
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.cascades.limits import use_at_peak
+from archlint.analysis.cascades.limits import is_overloaded_at_peak
 from archlint.analysis.formulas.tail import slowest_statistic
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.consumers import pace_in_group
 from archlint.analysis.load.topics.consumer_demand import longest_wait, rate_within_lag
 from archlint.analysis.requests.slo_scope import SloScope
-from archlint.analysis.requests.started_work import work_started_by
+from archlint.analysis.requests.started_work import ReachedWork, work_started_by
 from archlint.analysis.throttling import drain_of
 from archlint.analysis.usage.consumers import consumer_usage
 from archlint.analysis.usage.drain import Drain
@@ -20,8 +20,10 @@ from archlint.analysis.usage.model import Usage
 from archlint.analysis.values import Known
 from archlint.plugin import show
 from archlint.queries.completion_outages import long_outages
-from archlint.records import dataclass
-from archlint.system.elements import Consume, Flow, given, stated
+from archlint.records import dataclass, replace
+from archlint.system.elements import Component, Consume, Element, Flow, Topic, given, stated
+
+_WORST_FIRST = (False, None, True)
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,6 +39,12 @@ class Completion:
     met: bool | None
     reason: str
     _lacks_data: bool = False
+    _assumed_work: tuple[str, ...] = ()
+
+    @property
+    def assumed_work(self) -> tuple[str, ...]:
+        """Return the labels of the components that do the work if default rates change the result, or else none."""
+        return self._assumed_work
 
     @property
     def lacks_data(self) -> bool:
@@ -53,22 +61,39 @@ class _Delay:
     is_question: bool = False
 
 
-def completion_of(flow: Flow, analyses: Analyses, overloaded: Iterable[str] = ()) -> Completion | None:
+def completion_of(flow: Flow, analyses: Analyses, overloaded: Sequence[str] = ()) -> Completion | None:
     """Return the verdict on the flow's `completion`, or None if it has no such target.
 
-    `overloaded` has the labels of the flow's components that the declared peak overloads.
+    `overloaded` has the labels of the saturated components that the flow's requests need.
     """
     target = stated(SloScope.objective(flow), "completion")
     if target is None or flow.entry is None:
         return None
     work = work_started_by([(flow, flow.entry)])
+    result = _verdict(flow, work, target, analyses, overloaded)
+    if analyses.without_default_load is analyses:
+        return result
+    # A default rate can put the target in doubt, but only the declared load proves that it is met or missed.
+    declared = _verdict(flow, work, target, analyses.without_default_load, overloaded)
+    is_better = _WORST_FIRST.index(result.met) > _WORST_FIRST.index(declared.met)
+    if is_better or result == declared or (result.lacks_data and declared.lacks_data):
+        return declared
+    labels = tuple(part.label for part in work if isinstance(part, Component))
+    return replace(result, met=result.met if result.met == declared.met else None, _assumed_work=labels)
+
+
+def _verdict(
+    flow: Flow, work: Mapping[Element, ReachedWork], target: float, analyses: Analyses, overloaded: Sequence[str]
+) -> Completion:
+    """Return whether the flow's work finishes within `target` seconds at the load of `analyses`."""
     consumes = [part for part in work if isinstance(part, Consume)]
     at_peak = {consume: drain_of(consume, analyses, at_peak=True) for consume in consumes if consume.topic}
 
     delays = [delay for consume in consumes for delay in _consumer_delays(consume, at_peak, target, analyses)]
     outages = long_outages(flow, work, target, analyses)
     delays += (_Delay(False if outage.is_certain else None, outage.reason, outage.is_question) for outage in outages)
-    delays += (_Delay(met=None, reason=f"'{name}' is overloaded at peak") for name in overloaded)
+    bottlenecks = (*_overloaded_in_background(work, analyses), *overloaded)
+    delays += (_Delay(met=None, reason=f"'{name}' is overloaded at peak") for name in bottlenecks)
     if delays:
         # A certain miss comes first, then a possible one, then a question.
         worst = min(delays, key=lambda delay: (delay.met is None, delay.is_question))
@@ -87,6 +112,15 @@ def completion_of(flow: Flow, analyses: Analyses, overloaded: Iterable[str] = ()
     if waits := dict(_backlog_waits(at_peak, analyses)):
         return _backlog_verdict(waits, target)
     return Completion(target, met=True, reason="consumers keep up at peak")
+
+
+def _overloaded_in_background(work: Mapping[Element, ReachedWork], analyses: Analyses) -> Iterator[str]:
+    """Yield the labels of the overloaded brokers, and of the overloaded components that no request waits for."""
+    for part, reached in work.items():
+        if isinstance(part, Topic) and is_overloaded_at_peak(part.broker, analyses.load):
+            yield part.broker.label
+        elif isinstance(part, Component) and reached.is_later and is_overloaded_at_peak(part, analyses.load):
+            yield part.label
 
 
 def _backlog_verdict(waits: Mapping[Consume, float], target: float) -> Completion:
@@ -116,8 +150,7 @@ def _consumer_delays(
         yield _Delay(met=False, reason=f"a message takes up to {show(step, 's')} in '{name}'")
     elif consume.topic is not None:
         yield from _throughput_delays(consume, at_peak[consume], target, analyses)
-        use = use_at_peak(consume.topic, analyses.load)
-        if analyses.measures.is_throttled(consume.topic) or (use is not None and exceeds(use.share, 1.0)):
+        if analyses.measures.is_throttled(consume.topic) or is_overloaded_at_peak(consume.topic, analyses.load):
             yield _Delay(met=None, reason=f"'{consume.topic.label}' can't accept all messages at peak")
 
 

@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+import math
 from collections import Counter
 from collections.abc import Container, Iterable, Iterator, Mapping
 from itertools import pairwise
 from typing import TYPE_CHECKING, Literal, TypeAlias
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.load.rates.known_load import is_assumed, with_defaults
+from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.load.instances import scale
+from archlint.analysis.load.rates.known_load import is_assumed
 from archlint.analysis.load.rates.offered_load import Load
-from archlint.analysis.usage.resources import share_used
+from archlint.analysis.usage.resources import share_used, throughput_used
 from archlint.analysis.values import Known
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.reporting.causes import distinct_findings
@@ -53,6 +56,12 @@ class GraphNode:
     deployed_in: tuple[str, ...] = ()
     runs_on: tuple[str, ...] = ()
     assumed: bool = False
+    _at_max_replicas: bool = False
+
+    @property
+    def at_max_replicas(self) -> bool:
+        """Return whether `used` is that of an autoscaled service at its maximum replicas."""
+        return self._at_max_replicas
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,8 +112,7 @@ def graph(analyses: Analyses, by: By = "team", around: Component | None = None) 
         nearby = _neighbourhood(around, components, lines)
         components = [component for component in components if component.label in nearby]
         lines = tuple(line for line in lines if line.source in nearby and line.target in nearby)
-    load = with_defaults(analyses.load)
-    parts = [_node(analyses, load, component, by) for component in components]
+    parts = [_node(analyses.with_default_load, component, by) for component in components]
     parts.sort(key=lambda part: (part.group != USERS, part.group == OUTSIDE))  # users first, outside last
     return Graph(" and ".join(analyses.systems), tuple(parts), lines)
 
@@ -117,8 +125,9 @@ def _neighbourhood(around: Component, components: Iterable[Component], lines: It
     return {name, *(end for pair in pairs if name in pair for end in pair)}
 
 
-def _node(analyses: Analyses, load: Load, component: Component, by: By) -> GraphNode:
-    """Return a component as a node of the graph, without its counts of findings. `load` includes defaults."""
+def _node(analyses: Analyses, component: Component, by: By) -> GraphNode:
+    """Return a component as a node of the graph, without its counts of findings."""
+    used = share_used(component, analyses.load, analyses.latencies)
     layers = component.system.document.layers
     group = _group(analyses, component, by)
     deployed_in = () if layers is None else layers.deployed_in.get(component.name, ())
@@ -126,14 +135,33 @@ def _node(analyses: Analyses, load: Load, component: Component, by: By) -> Graph
         component.label,
         component.kind,
         group,
-        used=share_used(component, load, analyses.latencies),
+        used=used,
         errors=0,
         warnings=0,
-        rate=_rate(load, component),
+        rate=_rate(analyses.load, component),
         deployed_in=deployed_in,
         runs_on=_hosts(component),
-        assumed=any(is_assumed(receiver, load, analyses.load) for receiver in _receivers(component)),
+        assumed=_has_assumed_load(component, analyses),
+        _at_max_replicas=used is not None and is_at_max_replicas(component, used, analyses),
     )
+
+
+def _has_assumed_load(component: Component, analyses: Analyses) -> bool:
+    """Return whether default rates add to the load of a component, or of a broker's topics."""
+    declared = analyses.without_default_load.load
+    return any(is_assumed(receiver, analyses.load, declared) for receiver in receivers_of(component))
+
+
+def is_at_max_replicas(component: Component, used: float, analyses: Analyses) -> bool:
+    """Return whether `used`, the usage of one of the component's resources, counts an autoscaler's maximum replicas."""
+    size = scale(component)
+    if not isinstance(size, Known) or size.value.is_fixed:
+        return False
+    running = analyses.capacity.instances_at_peak(component)
+    if not isinstance(running, Known) or running.value == size.value.most:
+        return True
+    # Workers and pools count the replicas that run at peak, but throughput counts the maximum.
+    return math.isclose(used, throughput_used(component, analyses.load) or 0.0)
 
 
 def subgraph_of_group(whole: Graph, group: str) -> Graph:
@@ -169,14 +197,17 @@ def with_finding_counts(drawn: Graph, report: Report) -> Graph:
 def with_usage_of_limits(drawn: Graph, headroom: Headroom) -> Graph:
     """Return the graph with each node's usage raised to that of its most used limit in `headroom`."""
     limits = headroom.limits_by_component({part.name for part in drawn.parts})
-    return replace(drawn, parts=tuple(_with_usage(part, limits.get(part.name, ())) for part in drawn.parts))
+    parts = (_with_usage(part, limits.get(part.name, ()), headroom.autoscaled) for part in drawn.parts)
+    return replace(drawn, parts=tuple(parts))
 
 
-def _with_usage(part: GraphNode, limits: Iterable[CapacityLimit]) -> GraphNode:
+def _with_usage(part: GraphNode, limits: Iterable[CapacityLimit], autoscaled: Container[str]) -> GraphNode:
     """Return the node with the peak usage of its most used limit, unless its own usage is higher."""
     fullest = max(limits, key=lambda limit: limit.used_at_peak or 0.0, default=None)
     if fullest is None or fullest.used_at_peak is None or fullest.used_at_peak < (part.used or 0.0):
         return part
+    if exceeds(fullest.used_at_peak, part.used or 0.0):
+        part = replace(part, _at_max_replicas=part.name in autoscaled and fullest.is_of_throughput)
     return replace(part, used=fullest.used_at_peak, assumed=part.assumed or fullest.is_from_benchmarks)
 
 
@@ -289,7 +320,7 @@ def _rate(load: Load, component: Component) -> float | None:
         known = [rate.value for rate in sent if isinstance(rate, Known)]
         return sum(known) if known and len(known) == len(sent) else None
     rates = []
-    for receiver in _receivers(component):
+    for receiver in receivers_of(component):
         handled = load.solution.handled.get(receiver)
         if handled is None or not handled.total.value:
             continue
@@ -299,6 +330,6 @@ def _rate(load: Load, component: Component) -> float | None:
     return sum(rates) if rates else None
 
 
-def _receivers(component: Component) -> tuple[Component, ...]:
-    """Return the components whose load is drawn on this one: itself, and a broker's topics."""
+def receivers_of(component: Component) -> tuple[Component, ...]:
+    """Return the components whose load is shown as this one's: itself, and a broker's topics."""
     return (component, *component.topics.values()) if isinstance(component, Broker) else (component,)

@@ -12,9 +12,10 @@ from archlint.analysis.formulas.thresholds import NEAR, exceeds
 from archlint.analysis.limits.disks import disk_use, is_enlarged
 from archlint.analysis.limits.forecasts import Forecast, forecast_for
 from archlint.analysis.load.instances import scale
+from archlint.analysis.load.rates.known_load import is_assumed
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.usage.consumers import consumer_usage, first_in_group, usage_while_up
-from archlint.analysis.usage.survivors import LARGEST_ZONE, Scenario, lost_shards
+from archlint.analysis.usage.survivors import LARGEST_ZONE, Scenario
 from archlint.analysis.values import Known
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import Fault
@@ -30,8 +31,9 @@ from archlint.queries.bottlenecks.of_moved_load import moved_loads
 from archlint.queries.bottlenecks.of_supplies import measured_lags
 from archlint.queries.bottlenecks.sweep import Sweep
 from archlint.queries.trials import OverrideTrials
+from archlint.queries.zone_outages import ZoneOutage, zone_outages
 from archlint.records import dataclass, replace
-from archlint.system.elements import Cache, Component, Service, stated
+from archlint.system.elements import Component, Service, stated
 
 SIZED = ("service", "datastore", "cache")
 
@@ -81,10 +83,10 @@ class Headroom:
     """The limits reached up to a multiple of peak load, lowest first. Set the `missing` fields to find more.
 
     `loaded` is true if any load is known. `measured` lists flows with a known load and capacity along their path.
-    `unknown` lists components that have load but declare no capacity. With `--after zone-loss`, `stopped` lists
-    components that a zone outage takes down at any load. `partly_known` lists components with a limit whose peak may be
-    higher than the known load. `other_limits` lists findings for limits that peak load doesn't decide, such as a size,
-    or the connections of pools at full scale.
+    `unknown` lists components that have load but declare no capacity. `partly_known` lists components with a limit
+    whose peak may be higher than the known load. `other_limits` lists findings for limits that peak load doesn't
+    decide, such as a size, or the connections of pools at full scale. With `--after zone-loss`, `zone_outages` lists
+    the zones that the system can't lose, and `stopped` the lost components that then keep flows down.
 
     Limits in `open` need one more value, and those in `not_compared` couldn't be calculated for other reasons. Either
     may be reached earlier. `assumed_loads` are undeclared loads, which can reveal a bottleneck but never prove there is
@@ -111,9 +113,16 @@ class Headroom:
     assumed_loads: tuple[str, ...] = ()
     behind: tuple[LaggingConsumers, ...] = ()
     faults: tuple[Fault, ...] = ()
+    zone_outages: tuple[ZoneOutage, ...] = ()
     _at_full_scale: tuple[str, ...] = ()
     _autoscaled: tuple[str, ...] = ()
     _near_limit: tuple[tuple[str, float], ...] = ()
+    _checked: tuple[str, ...] = ()
+
+    @property
+    def checked(self) -> tuple[str, ...]:
+        """Return the components whose load was compared with a capacity."""
+        return self._checked
 
     @property
     def near_limit(self) -> dict[str, float]:
@@ -158,7 +167,8 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
     sweep = Sweep(opened, request, RESOURCES, to)
     analyses = sweep.today
     builder = LimitBuilder(sweep.today)
-    with_assumed_load = _with_assumed_load(opened, analyses)
+    with_assumed_load = _with_assumed_load(opened)
+    outages = tuple(zone_outages(opened)) if loss else ()
     moved = list(moved_loads(sweep)) if loss else []
     uncounted_loads = (f"{load.description}, which no row includes" for load in moved if load.use_today is None)
     limits = all_limits(sweep, builder, zone_loss=loss is not None, moved=moved)
@@ -194,7 +204,7 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
         loaded=bool(with_load),
         measured=tuple(sorted(measured_flows)),
         unknown=tuple(sorted(component.label for component in without_capacity if component not in assumed_rates)),
-        stopped=tuple(_stopped_by_a_zone(analyses)) if loss else (),
+        stopped=tuple(sorted({component for outage in outages for component in outage.stopped})),
         after=loss,
         partly_known=tuple(sorted(partly_known)),
         other_limits=(*exceeded_today, *at_full_scale),
@@ -203,10 +213,20 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
         assumed_loads=tuple(assumed_loads(opened)),
         behind=tuple(sorted((group for group in behind if group.at <= to), key=lambda group: group.at)),
         faults=sweep.faults,
+        zone_outages=outages,
         _at_full_scale=tuple(at_full_scale),
-        _autoscaled=_counted_at_max_replicas(with_load, limits),
+        _autoscaled=tuple(_counted_at_max_replicas(with_load, limits, analyses)),
+        _checked=tuple(component.label for component in with_capacity),
         _near_limit=() if loss else tuple(_near_limit(within_limits, sweep)),
     )
+
+
+def fits_declared_load(analyses: Analyses, request: Request, multiple: float, loss: str | None) -> bool:
+    """Return whether every limit holds at this multiple of the declared load, without any default rate."""
+    sweep = Sweep(analyses, request, RESOURCES, multiple, is_declared=True)
+    moved = moved_loads(sweep) if loss else ()
+    limits = all_limits(sweep, LimitBuilder(sweep.today), zone_loss=loss is not None, moved=moved)
+    return not any(limit.is_below(multiple) and _concerns_own(limit, sweep.today) for limit in limits)
 
 
 def _has_capacity(component: Component, load: Load) -> bool:
@@ -217,13 +237,17 @@ def _has_capacity(component: Component, load: Load) -> bool:
     return all(group is not None and group.basis.proves_room for group in groups)
 
 
-def _counted_at_max_replicas(components: Iterable[Component], limits: Iterable[CapacityLimit]) -> tuple[str, ...]:
-    """Return the labels of the autoscaled components whose limit assumes their maximum replicas."""
-    # The capacity after a zone loss (LAW125) counts the replicas before autoscaling.
-    labels = {
-        limit.component for limit in limits if limit.resource in ("capacity", "consumers") and limit.code != "LAW125"
-    }
-    return tuple(component.label for component in components if component.label in labels and _autoscales(component))
+def _counted_at_max_replicas(
+    components: Iterable[Component], limits: Iterable[CapacityLimit], analyses: Analyses
+) -> Iterator[str]:
+    """Yield the labels of the autoscaled components whose limit assumes their maximum replicas."""
+    rows = [limit for limit in limits if limit.is_of_throughput]
+    with_row = {limit.component for limit in rows}
+    # The capacity after a zone loss (LAW125) counts the replicas before autoscaling, if their number is known.
+    always = {limit.component for limit in rows if limit.code != "LAW125"}
+    for component in (component for component in components if component.label in with_row and _autoscales(component)):
+        if component.label in always or not isinstance(analyses.capacity.instances_at_peak(component), Known):
+            yield component.label
 
 
 def _assumed_consumer_rates(components: Iterable[Component], load: Load) -> Iterator[tuple[Component, str]]:
@@ -302,15 +326,10 @@ def _concerns_own(limit: CapacityLimit, analyses: Analyses) -> bool:
     return any(system is None or not system.is_other for system in systems)
 
 
-def _with_assumed_load(declared: Analyses, assumed: Analyses) -> set[str]:
-    """Return the labels of the components whose load is higher with the assumed loads."""
-    loads = {component.label: declared.load.at_least(component) for component in declared.load.solution.handled}
-    busier = (
-        component
-        for component in assumed.load.solution.handled
-        if exceeds(assumed.load.at_least(component), loads.get(component.label, 0.0))
-    )
-    return {component.label for component in busier}
+def _with_assumed_load(declared: Analyses) -> set[str]:
+    """Return the labels of the components whose load is higher with the default rates."""
+    load = declared.with_default_load.load
+    return {component.label for component in load.solution.handled if is_assumed(component, load, declared.load)}
 
 
 def _autoscales(component: Component) -> bool:
@@ -346,7 +365,7 @@ def _try_advice(limit: CapacityLimit, trials: OverrideTrials) -> CapacityLimit:
     if error is None:
         # The runbook forbids a count that exceeds the connection limit, so name that conflict.
         pools = next((finding for finding in new_findings if finding.code == "LAW022"), None)
-        return limit.with_note(f"With `{limit.field}: {limit.enough}`, {pools.summary} (LAW022)") if pools else limit
+        return limit.with_note(f"If you raise `{limit.field}`, {pools.summary} (LAW022)") if pools else limit
     note = f"Changing only `{limit.field}` causes or worsens an error: {error.summary or error.message} ({error.code})"
     return replace(limit, enough="").with_note(note)
 
@@ -354,24 +373,6 @@ def _try_advice(limit: CapacityLimit, trials: OverrideTrials) -> CapacityLimit:
 def _is_load_partial(component: Component, analyses: Analyses) -> bool:
     """Return whether a component's load is not fully known, and so is only a lower bound."""
     return not isinstance(analyses.load.requests(component), Known)
-
-
-def _stopped_by_a_zone(analyses: Analyses) -> list[str]:
-    """Return the labels of the components that the loss of one zone stops."""
-    losses = analyses.single_failures.losses
-    stopped = set()
-    for domain, components in losses.users.items():
-        if domain.kind != "zone":
-            continue
-        for component in components:
-            if not losses.is_stopped(component, domain):
-                continue
-            # The keys of a cache's lost nodes become misses, which the row of its datastore includes.
-            is_backed = isinstance(component, Cache) and component.backed_by is not None
-            if is_backed and lost_shards(component, {domain}, losses.topologies):
-                continue
-            stopped.add(component.label)
-    return sorted(stopped)
 
 
 def _filling_disks(analyses: Analyses) -> Iterator[FillingDisk]:

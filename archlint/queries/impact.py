@@ -12,24 +12,26 @@ from archlint.analysis.cascades.cascade import Cascade, Loss, if_hanging
 from archlint.analysis.cascades.loss import loses_instances
 from archlint.analysis.cascades.occupancy import FullPool
 from archlint.analysis.cascades.paths import SLIGHT
-from archlint.analysis.operations.outage_timeline import Moment, Timeline, if_unrepaired, timeline
+from archlint.analysis.operations.outage_timeline import Moment, Timeline, if_unrepaired, outage_after, timeline
 from archlint.analysis.requests.paths import Entry
 from archlint.analysis.unhandled_messages import Unhandled, unhandled_in
 from archlint.analysis.values import Known
 from archlint.plugin import show
+from archlint.queries.assumed_loads import assumed_loads_behind
 from archlint.queries.impact_flows import (
     FAILING,
     QUIET,
     STATES,
-    FlowStates,
     ejection_text,
+    flow_states,
     pool_text,
     worker_shortage_text,
 )
 from archlint.queries.impact_flows import AffectedFlow as AffectedFlow
 from archlint.queries.impact_losses import LostMessages, idle_consumers, lost_messages
 from archlint.queries.impact_messages import missed_completions
-from archlint.queries.impact_notes import further_notes, key_notes, overload_text, passing_overloads
+from archlint.queries.impact_notes import components_under_load, further_notes, key_notes
+from archlint.queries.impact_overloads import incidental_overloads, overload_text, passing_overloads
 from archlint.queries.impact_shortages import shortages
 from archlint.queries.impact_steps import action_text, key_steps, ordered_actions
 from archlint.queries.impact_timeline import Cause, Stage, causes, overall_state, stages
@@ -55,6 +57,12 @@ class CascadingFailure:
     capacity: float
     rejected: float
     reason: str
+    _is_incidental: bool = False
+
+    @property
+    def is_incidental(self) -> bool:
+        """Return whether only retries overload the component, and no failing flow needs it."""
+        return self._is_incidental
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,6 +110,24 @@ class Impact:
     _key_notes: tuple[str, ...] = ()
     behind: tuple[str, ...] = ()
     _deadlines: tuple[tuple[float, str], ...] = ()
+    _assumed_loads: tuple[str, ...] = ()
+    _is_assumed: bool = False
+
+    @property
+    def assumed_loads(self) -> tuple[str, ...]:
+        """Return in words the default rates that the result rests on."""
+        return self._assumed_loads
+
+    @property
+    def is_assumed(self) -> bool:
+        """Return whether flows only stay down because of a load that is assumed."""
+        return self._is_assumed
+
+    @property
+    def key_failures(self) -> list[CascadingFailure]:
+        """Return those of the `failed` components that a short report shows."""
+        causes = {flow.path[-1] for flow in self.flows if flow.path}
+        return [failed for failed in self.failed if not failed.is_incidental or failed.component in causes]
 
     @property
     def deadlines(self) -> tuple[tuple[float, str], ...]:
@@ -154,6 +180,7 @@ class Impact:
 
 def impact(analyses: Analyses, loss: Loss, trials: OverrideTrials | None = None) -> Impact:
     """Return the effect of losing components and domains. Without `trials`, advice suggests no values."""
+    analyses = analyses.with_default_load
     return _impact_of_timeline(analyses, loss, timeline(analyses.outages, loss), trials)
 
 
@@ -161,9 +188,9 @@ def _impact_of_timeline(analyses: Analyses, loss: Loss, outage: Timeline, trials
     """Return the impact of a loss from its computed timeline."""
     cascade = outage.lasting
     if_calls_hang = if_hanging(analyses.outages, cascade)
-    settled_states = _flow_states(analyses, cascade, if_calls_hang)
+    settled_states = flow_states(analyses, cascade, if_calls_hang)
     moments = [
-        (moment, settled_states if moment.end is cascade else _flow_states(analyses, moment.end, moment.end))
+        (moment, settled_states if moment.end is cascade else flow_states(analyses, moment.end, moment.end))
         for moment in outage.moments
     ]
     overall_states = _overall_states(analyses, settled_states, moments, outage)
@@ -172,7 +199,7 @@ def _impact_of_timeline(analyses: Analyses, loss: Loss, outage: Timeline, trials
     unhandled = unhandled_in(analyses, outage)
     stopped = _with_stopped_instances(analyses, loss, cascade)
     short = shortages(analyses, cascade)
-    lagging = {element.consumer.label: short[element].reason for element in short if isinstance(element, Consume)}
+    lagging = {element.consumer.label: short[element] for element in short if isinstance(element, Consume)}
     cause_by_component = dict(causes(analyses, cascade, settled_states))
     to_restore = [*cause_by_component, *_awaited_components(cascade, overall_states.values())]
     too_small = [given(element.component) for element in short]
@@ -186,16 +213,17 @@ def _impact_of_timeline(analyses: Analyses, loss: Loss, outage: Timeline, trials
     explained = {flow.reason for entry, flow in settled_states.items() if overall_states[entry].state != "at risk"}
     lag_notes = [reason for reason in dict.fromkeys(lagging.values()) if reason not in explained]
     deadlines = () if unhandled else tuple(missed_completions(analyses, _waiting_flows(cascade, settled_states)))
-    always_shown = (*(text for _, text in deadlines), *key_notes(analyses, outage))
+    assumed_loads = assumed_loads_behind(analyses, components_under_load(analyses, outage, unhandled))
+    always_shown = (*(text for _, text in deadlines), *key_notes(analyses, outage, assumed_loads))
     labels = _loss_labels(loss)
     changes = tuple(replace(stage, flows=_worst_first(stage.flows)) for stage in stages(moments))
     named_causes = {flow.path[-1] for stage in changes for flow in stage.flows if flow.path}
-    passing = [f"At first, {text}" for text in passing_overloads(outage, named_causes)]
+    passing = [f"At first, {text}" for text in passing_overloads(analyses, outage, named_causes)]
     return Impact(
         lost=tuple(map("".join, labels)),
         slow=loss.slow,
         flows=_worst_first(overall_states.values()),
-        failed=tuple(_secondary_failures(cascade)),
+        failed=tuple(_secondary_failures(analyses, cascade)),
         call=tuple(contacts),
         first=tuple(action_text([action]) for action in actions),
         leave=tuple(cold_caches(analyses, cascade, noticed_by_users)),
@@ -215,7 +243,22 @@ def _impact_of_timeline(analyses: Analyses, loss: Loss, outage: Timeline, trials
         _key_notes=always_shown,
         _deadlines=deadlines,
         behind=tuple(dict.fromkeys((*(messages.consumer for messages in unhandled), *lagging))),
+        _assumed_loads=tuple(assumed_loads),
+        _is_assumed=_any_fails(settled_states) and bool(cascade.failed) and _survives_declared_load(analyses, loss),
     )
+
+
+def _any_fails(states: dict[Entry, AffectedFlow]) -> bool:
+    return any(flow.state in FAILING for flow in states.values())
+
+
+def _survives_declared_load(analyses: Analyses, loss: Loss) -> bool:
+    """Return whether the analyses include default rates, and no flow stays down without these."""
+    declared = analyses.without_default_load
+    if declared is analyses:
+        return False
+    end = outage_after(declared.outages, loss)
+    return not _any_fails(flow_states(declared, end, end))
 
 
 def _waiting_flows(end: Cascade, states: dict[Entry, AffectedFlow]) -> set[str]:
@@ -259,18 +302,13 @@ def _awaited_components(end: Cascade, flows: Iterable[AffectedFlow]) -> list[Com
     return [lost for lost in (*end.loss.components, *end.answers.down_with_domains) if lost.label in awaited]
 
 
-def _flow_states(analyses: Analyses, end: Cascade, waiting: Cascade) -> dict[Entry, AffectedFlow]:
-    """Return the state of each flow at the end of a cascade, by its entry."""
-    view = FlowStates(analyses, end, waiting)
-    return {entry: view.of(entry) for entry in entries(analyses)}
-
-
 def _worst_first(flows: Iterable[AffectedFlow]) -> tuple[AffectedFlow, ...]:
     return tuple(sorted(flows, key=lambda flow: (STATES.index(flow.state), -flow.failing)))
 
 
 def impact_and_states(analyses: Analyses, loss: Loss, trials: OverrideTrials) -> tuple[Impact, dict[str, str]]:
     """Return the impact of a loss and the states of its components, computing the cascade only once."""
+    analyses = analyses.with_default_load
     course = timeline(analyses.outages, loss)
     return _impact_of_timeline(analyses, loss, course, trials), _component_states(course.lasting)
 
@@ -294,15 +332,18 @@ def _loss_labels(loss: Loss) -> tuple[LabelParts, ...]:
     return (*map(label_parts, loss.components), *instances, *map(label_parts, domains))
 
 
-def _secondary_failures(cascade: Cascade) -> Iterator[CascadingFailure]:
+def _secondary_failures(analyses: Analyses, cascade: Cascade) -> Iterator[CascadingFailure]:
     """Yield the components that the failure cascades to, by overload, a full pool, ejection or worker exhaustion.
 
     Calls that hang have an infinite demand, which is reported as the whole capacity.
     """
-    for overload in cascade.overloaded.values():
+    incidental = incidental_overloads(analyses, cascade)
+    for part, overload in cascade.overloaded.items():
         use = overload.final.use
         text = overload_text(overload, cascade.loss)
-        yield CascadingFailure(overload.component.label, "overload", use.load, use.capacity, overload.refused, text)
+        yield CascadingFailure(
+            part.label, "overload", use.load, use.capacity, overload.refused, text, _is_incidental=part in incidental
+        )
     pools = (pool for pool in cascade.full_pools.values() if _stops_healthy_calls(pool, cascade))
     # Report a pooler once, even if several calls share it.
     for pool in {pool.server or pool.call: pool for pool in pools}.values():

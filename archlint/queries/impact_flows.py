@@ -21,18 +21,33 @@ from archlint.analysis.cascades.workers import Needed, start_of
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.operations.allowances import allowance_of
 from archlint.analysis.operations.probes import deep_probes
+from archlint.analysis.replication.failover import is_automatic
 from archlint.analysis.requests.paths import Entry
 from archlint.analysis.requests.started_work import is_background_work
 from archlint.analysis.requests.units import Step, starts_of, units_of
 from archlint.analysis.unhandled_messages import Unhandled, unhandled_after
 from archlint.analysis.values import Known
 from archlint.checks.findings.counts import show_all
+from archlint.phrases import listed_names
 from archlint.plugin import show
-from archlint.queries.impact_notes import components_in_doubt, overload_text
+from archlint.queries.impact_notes import components_in_doubt
+from archlint.queries.impact_overloads import overload_text
 from archlint.queries.impact_shortages import shortages
 from archlint.queries.ranking import entries
 from archlint.records import dataclass
-from archlint.system.elements import Call, Component, Consume, Element, Flow, Publish, Service, Topic, given, stated
+from archlint.system.elements import (
+    Call,
+    Component,
+    Consume,
+    DependsOn,
+    Element,
+    Flow,
+    Publish,
+    Service,
+    Topic,
+    given,
+    stated,
+)
 from archlint.system.naming import name_targets
 
 State: TypeAlias = Literal[
@@ -91,6 +106,12 @@ class AffectedFlow:
             return seconds_at_expected_rate
         worst_case_failing = self.at_most
         return seconds_at_expected_rate * self.failing / worst_case_failing
+
+
+def flow_states(analyses: Analyses, end: Cascade, waiting: Cascade) -> dict[Entry, AffectedFlow]:
+    """Return the state of each flow at the end of a cascade, by its entry."""
+    view = FlowStates(analyses, end, waiting)
+    return {entry: view.of(entry) for entry in entries(analyses)}
 
 
 class FlowStates:
@@ -312,10 +333,26 @@ class FlowStates:
         """Return "untouched", or "not known" if the entry uses a component that may not cope with the loss."""
         in_doubt = self._doubtful_needed.by([entry]) if self._doubts else set()
         in_doubt.update([network for network in getattr(entry, "through", ()) if network in self._doubts])
-        if not in_doubt:
-            return "untouched", (), ""
-        first = min(in_doubt, key=self._label)
-        return "not known", (first.label,), self._doubts[first].doubt
+        if in_doubt:
+            first = min(in_doubt, key=self._label)
+            return "not known", (first.label,), self._doubts[first].doubt
+        if skipped := self._skipped_targets.get(entry):
+            return "untouched", (), f"it runs without {listed_names(skipped, most=3)}"
+        return "untouched", (), ""
+
+    @cached_property
+    def _skipped_targets(self) -> dict[Element | None, dict[str, None]]:
+        """Return for each entry the labels of the failing components that it only calls optionally."""
+        by_entry: dict[Element | None, dict[str, None]] = {}
+        answers = self._cascade.answers
+        for step, entry_mask in self._steps_with_entry_masks:
+            is_optional = isinstance(step.item, Call | DependsOn) and not step.item.spec.required
+            if not is_optional or step.end.component not in answers.touched:
+                continue
+            for entry in self._units.origins.named(entry_mask):
+                if self._fails_for(step, entry if isinstance(entry, Flow) else None):
+                    by_entry.setdefault(entry, {})[step.end.component.label] = None
+        return by_entry
 
     def _shortage(self, entry: Entry) -> _Effect | None:
         """Return the effect of the nearest resource that the failure leaves too small (LAW027), or None.
@@ -330,7 +367,7 @@ class FlowStates:
             elements = [start, *elements]
         for element in elements:
             path = (given(element.component).label,)
-            reason = self._shortages[element].reason
+            reason = self._shortages[element]
             if not isinstance(element, Consume) and element.component in needed:
                 return "at risk", path, reason
             late = late or ("late", path, reason)
@@ -550,7 +587,8 @@ def _loss_text(component: Component, end: Cascade) -> str:
     if end.loss.slow:
         return f"requests to '{name}' hang"
     if end.answers.has_no_leader(component):
-        return f"'{name}' is down until it fails over"
+        is_manual = is_automatic(component) is False
+        return f"'{name}' is down until {'someone fails it' if is_manual else 'it fails'} over"
     if end.answers.is_down(component):
         return f"'{name}' is down"
     return f"'{name}' has lost some of its instances"

@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Container, Iterable, Iterator, Sequence
-from itertools import takewhile
+from collections.abc import Iterable, Iterator, Sequence
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.domains import places_known
@@ -12,8 +11,6 @@ from archlint.analysis.availability.recovery_cycles import needed_to_start
 from archlint.analysis.availability.survival import is_own
 from archlint.analysis.cascades.cascade import (
     Cascade,
-    Loss,
-    Overloaded,
     cascade,
     delays_in,
     hanging_in,
@@ -23,7 +20,7 @@ from archlint.analysis.cascades.cascade import (
     uses_in,
 )
 from archlint.analysis.cascades.contention import Contention
-from archlint.analysis.cascades.limits import Use, use_at_peak
+from archlint.analysis.cascades.limits import is_overloaded_at_peak
 from archlint.analysis.cascades.loss import instances_left, loses_instances, partly_lost
 from archlint.analysis.cascades.occupancy import hold_time
 from archlint.analysis.cascades.paths import SLIGHT
@@ -35,7 +32,6 @@ from archlint.analysis.formulas.utilisation import HEADROOM
 from archlint.analysis.load.connections.callers import calls_at, opened_by
 from archlint.analysis.load.connections.poolers import server_pools
 from archlint.analysis.load.instances import instances_field, states_only_machines
-from archlint.analysis.load.rates.known_load import with_defaults
 from archlint.analysis.load.rates.offered_load import load_fields
 from archlint.analysis.operations.buffers import buffer_of
 from archlint.analysis.operations.outage_timeline import Event, Timeline
@@ -53,7 +49,8 @@ from archlint.analysis.values import Known, Unknown
 from archlint.engine.findings.places import route_of
 from archlint.phrases import listed_fields, listed_names
 from archlint.plugin import show
-from archlint.queries.impact_shortages import assumed_shortages, scaling_text
+from archlint.queries.assumed_loads import assumes_line
+from archlint.queries.impact_overloads import overload_notes, overload_text, reported_overloads
 from archlint.queries.recovery.failover import has_own_standby
 from archlint.queries.recovery.failover_cost import known_lost_writes
 from archlint.records import dataclass, replace
@@ -95,13 +92,16 @@ class OutageDoubt:
     question: str = "whether the remaining capacity is enough"
 
 
-def key_notes(analyses: Analyses, course: Timeline) -> Iterator[str]:
+def key_notes(analyses: Analyses, course: Timeline, assumed_loads: Sequence[str]) -> Iterator[str]:
     """Yield the notes that even a short report needs: warnings, deadlines, and what its result rests on."""
     end = course.lasting
     yield from _lost_write_notes(analyses, course)
     yield from _restart_warnings(end)
     yield from _time_limit_notes(analyses, end)
-    yield from _existing_overloads(analyses, end)
+    if names := [component.label for component in _existing_overloads(analyses, end)]:
+        yield f"Even without this failure, the peak overloads {listed_names(names, most=3)}. OK only means no worse"
+    yield from assumes_line(assumed_loads)
+    yield from _replica_count_notes(analyses, course)
     yield from _guest_notes(end)
     yield from _surviving_primary_notes(analyses, course)
     yield from _masked_overload_notes(analyses, course)
@@ -117,29 +117,54 @@ def further_notes(analyses: Analyses, course: Timeline, unhandled: Sequence[Unha
     yield from _publisher_notes(end, unhandled)
     yield from _voter_notes(analyses, end)
     yield from _worker_and_pool_notes(end)
-    yield from _overload_notes(analyses, end)
+    yield from overload_notes(analyses, end)
     yield from _warmup_notes(end)
     yield from _repeated_call_notes(end)
     if end.answers.is_sampled:
         yield f"Percentages are estimated from {SAMPLES:,} sampled requests, because many calls have a `share`"
 
 
-def _existing_overloads(analyses: Analyses, end: Cascade) -> Iterator[str]:
+def _existing_overloads(analyses: Analyses, end: Cascade) -> Iterator[Component]:
     """Yield the working components that are overloaded without the loss, which the flow states leave out."""
-    names = []
     for component in analyses.outages.losses.components:
         if end.answers.is_down(component) or isinstance(component, Topic):
             continue
-        use = use_at_peak(component, analyses.load)
-        if use is not None and exceeds(use.share, 1.0):
-            names.append(component.label)
-    if names:
-        yield f"Even without this failure, the peak overloads {listed_names(names, most=3)}. OK only means no worse"
+        if is_overloaded_at_peak(component, analyses.load):
+            yield component
+
+
+def components_under_load(analyses: Analyses, course: Timeline, unhandled: Sequence[Unhandled]) -> Iterator[Component]:
+    """Yield the components whose load decides a result: those that fail or are strained, and topics that back up."""
+    yield from _existing_overloads(analyses, course.lasting)
+    backed_up = {messages.topic for messages in unhandled}
+    for end in (moment.end for moment in course.moments):
+        busy = (*end.failed, *strained(analyses.outages, end))
+        yield from busy
+        for service in (component for component in (*busy, *end.answers.touched) if isinstance(component, Service)):
+            topics = filter(None, (consume.topic for consume in service.consumes))
+            yield from (topic for topic in topics if service in busy or topic.label in backed_up)
+
+
+def _replica_count_notes(analyses: Analyses, course: Timeline) -> Iterator[str]:
+    """Yield a note on the services that fail requests at first, and whose replicas at peak are unknown."""
+    at_first = course.moments[0].end
+    capacity = analyses.capacity
+    failing = (component for component, share in at_first.refused.items() if share > SLIGHT)
+    fields = {
+        component.label: route_of(component, count.fields[-1])
+        for component in failing
+        if component not in at_first.loss.components
+        and isinstance(count := capacity.instances_at_peak(component), Unknown)
+        and capacity.least_at_peak(component) != capacity.most_at_peak(component)
+    }
+    if fields:
+        names = listed_names(fields, most=3)
+        yield f"Assumes the worst replica count at peak for {names}. Set {listed_fields(list(fields.values())[:2])}"
 
 
 def _capacity_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
     """Yield why an overload fails every request, or else which component the loss leaves with the least room."""
-    if any(overload.refused >= 1 for overload in end.overloaded.values()):
+    if any(overload.refused >= 1 for overload in reported_overloads(analyses, end)):
         yield "Without load shedding, an overload fails all requests, because they queue until they time out"
     elif not end.failed and (busier := strained(analyses.outages, end)):
         uses = uses_in(analyses.outages, end)
@@ -147,15 +172,6 @@ def _capacity_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
         share, name = max(((uses[part].total_share, part.label) for part in working), default=(0.0, ""))
         if exceeds(share, HEADROOM):
             yield f"'{name}' then needs {share:.0%} of its capacity at peak"
-
-
-def passing_overloads(course: Timeline, named: Container[str]) -> list[str]:
-    """Return in words the overloads that automatic recovery ends, except those of the components already `named`."""
-    early = takewhile(lambda moment: moment.end is not course.lasting, course.moments)
-    ends = (moment.end for moment in early)
-    texts = {part: overload_text(overload, end.loss) for end in ends for part, overload in end.overloaded.items()}
-    passing = (part for part in texts if part not in course.lasting.overloaded)
-    return [texts[part] for part in passing if part.label not in named]
 
 
 def _voter_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
@@ -173,51 +189,6 @@ def _voter_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
         loses_all_nodes = any(share.whole for domain, share in shares_by_domain.items() if domain in loss.domains)
         if not loses_all_nodes:
             yield f"Assumes {assumption}"
-
-
-def _overload_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
-    """Yield notes on components that were overloaded before retries or the cascade, and on loads without retries."""
-    attempts = analyses.outages.amplification.of_errors
-    without_retries = [
-        component.label
-        for component, overload in end.overloaded.items()
-        if not overload.final.includes_retries and any(attempts(call) > 1 for call in component.incoming_calls)
-    ]
-    for overload in end.overloaded.values():
-        # `later` is the same overload at the end of the cascade, if retries or other failures have changed its load.
-        if overload.later and not overload.includes_retries:
-            when = "before any retry" if overload.later.includes_retries else "before the failure spreads"
-            usage = f"{_load_text(overload.use)} against {_capacity_text(overload.use)}"
-            yield f"'{overload.component.label}' is overloaded {when}, with {usage}"
-    if without_retries:
-        yield f"The load on {listed_names(without_retries, most=3)} excludes the retries that follow the overload"
-
-
-def overload_text(overload: Overloaded, loss: Loss) -> str:
-    """Return in words how much load a component gets during a failure, and how much it can serve."""
-    use = overload.final.use
-    load = _load_text(use)
-    before = show(overload.before, "/s")
-    # For a store with both reads and writes, the earlier load may count the other kind, so it isn't comparable.
-    has_reads_and_writes = bool(use.taken or overload.use.taken)
-    if not has_reads_and_writes and 0 < overload.before < use.load and before != load:
-        load += f" (up from {before})"
-    if overload.final.includes_retries:
-        load += ", including retries,"
-    capacity = _capacity_text(use) + scaling_text(overload.component, loss)
-    return f"'{overload.component.label}' receives {load} but can serve {capacity}"
-
-
-def _load_text(use: Use) -> str:
-    rate = show(use.load, "/s")
-    has_reads_and_writes = bool(use.taken)
-    return f"{rate} of {use.kind}" if has_reads_and_writes else rate
-
-
-def _capacity_text(use: Use) -> str:
-    rate = show(use.capacity, "/s")
-    is_shared = bool(use.taken)
-    return f"{rate} alongside its other load" if is_shared else rate
 
 
 def components_in_doubt(analyses: Analyses, end: Cascade) -> dict[Component, OutageDoubt]:
@@ -260,13 +231,12 @@ def _estimated_overloads(analyses: Analyses, end: Cascade) -> Iterator[tuple[Com
     losing_nodes = [store for store in working if loses_instances(analyses.outages, end.loss, store)]
     if not losing_nodes:
         return
-    assumed = analyses.under(with_defaults(analyses.load))
     for store in losing_nodes:
-        healthy = estimated_use(store, assumed)
+        healthy = estimated_use(store, analyses)
         nodes_left = instances_left(analyses.outages, end.loss, store)
         if healthy is None or nodes_left is None:
             continue
-        after_loss = estimated_use(store, assumed, healthy.nodes - nodes_left)
+        after_loss = estimated_use(store, analyses, healthy.nodes - nodes_left)
         if after_loss is not None and exceeds(after_loss.busy, max(1.0, healthy.busy)):
             doubt = f"'{store.label}' may be overloaded ({after_loss.busy:.0%} of its estimated capacity)"
             yield store, OutageDoubt(doubt, route_of(store, "capacity.reads"))
@@ -359,6 +329,9 @@ def _survival_doubts(analyses: Analyses, end: Cascade) -> Iterator[tuple[Compone
         elif isinstance(component, Datastore | Cache) and isinstance(redundancy, Unknown) and is_hit:
             field = route_of(component, redundancy.fields[0])
             yield component, OutageDoubt(f"'{component.label}' loses a node", field, _SURVIVAL_QUESTION)
+        elif isinstance(redundancy, Unknown) and not loss.domains:
+            field = route_of(component, redundancy.fields[0])
+            yield component, OutageDoubt(f"'{component.label}' may have no other instance", field, _SURVIVAL_QUESTION)
 
 
 def _guest_doubts(analyses: Analyses, end: Cascade) -> Iterator[tuple[Component, OutageDoubt]]:
@@ -592,7 +565,4 @@ def _missing_field_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
             fields.setdefault(_WORKERS_QUESTION, []).append(route_of(call, "timeout"))
     for doubt in components_in_doubt(analyses, end).values():
         fields.setdefault(doubt.question, []).append(doubt.field)
-    publisher_fields = [field for _, shortage in assumed_shortages(analyses, end) for field in shortage.missing]
-    if publisher_fields:
-        fields["whether the remaining consumers keep up"] = list(dict.fromkeys(publisher_fields))
     return (f"To see {question}, set {listed_fields(names[:2])}" for question, names in fields.items())

@@ -20,6 +20,7 @@ from archlint.manifest.formatting import rounded_down
 from archlint.phrases import listed, listed_names
 from archlint.plugin import show
 from archlint.queries.concurrency_advice import concurrency_advice
+from archlint.queries.impact_overloads import reported_overloads
 from archlint.queries.impact_steps import Action
 from archlint.queries.ranking import entries
 from archlint.queries.trials import OverrideTrials
@@ -194,7 +195,9 @@ def _entrance_text(flows: list[Flow], overloaded: Component) -> str:
 def _optional_callers(component: Component, end: Cascade) -> list[str]:
     """Return the running services that load the component but can do without it."""
     callers = (call.caller for call in component.incoming_calls if not call.spec.required)
-    return list(dict.fromkeys(caller.label for caller in callers if not end.answers.is_down(caller)))
+    # An overloaded service responds too late, but still makes its calls.
+    running = (caller for caller in callers if caller in end.overloaded or not end.answers.is_down(caller))
+    return list(dict.fromkeys(caller.label for caller in running))
 
 
 def _flows_to_limit(
@@ -217,8 +220,10 @@ def _flows_to_limit(
         # If only retries overload it and its flows fail anyway, no limit helps.
         may_succeed = any(without_overloads.failing(entry) < 1 - SLIGHT for entry in senders)
         can_help = exceeds(shares[component], 1.0) or may_succeed
-        if not senders or (unlimited and can_help):
-            limited.update(() if _optional_callers(component, end) else unlimited)
+        # Limiting the flows that need a component doesn't limit the optional calls to it.
+        has_optional_calls = bool(_optional_callers(component, end))
+        if not senders or ((unlimited or has_optional_calls) and can_help):
+            limited.update(() if has_optional_calls else unlimited)
             yield component, senders, unlimited
 
 
@@ -227,7 +232,8 @@ def _shedding_advice(analyses: Analyses, end: Cascade, relieved: Container[Compo
 
     Those `relieved` by an earlier step are skipped, unless requests fail there.
     """
-    failed = {part: _use_to_relieve(overload) for part, overload in end.overloaded.items() if overload.refused >= 1}
+    collapsed = (overload for overload in reported_overloads(analyses, end) if overload.refused >= 1)
+    failed = {overload.component: _use_to_relieve(overload) for overload in collapsed}
     if not failed:
         return
     excess_shares = {part: math.ceil(100 * (1.0 - use.capacity / use.load)) / 100 for part, use in failed.items()}
@@ -268,7 +274,7 @@ def _use_after_shedding(
 
 
 def cold_caches(analyses: Analyses, end: Cascade, affected: Iterable[Entry]) -> Iterator[str]:
-    """Yield the caches that still serve affected flows and whose store can't replace them, with the reason."""
+    """Yield the caches in the outage that still serve affected flows and whose store can't replace them, and why."""
     lost = {*end.loss.components, *end.answers.down_with_domains}
     arriving = (entry for entry in affected if not isinstance(entry, Flow) or lost.isdisjoint(passed_by(entry)))
     used = Needed(analyses.outages.losses.graph).by(arriving)
@@ -281,6 +287,11 @@ def cold_caches(analyses: Analyses, end: Cascade, affected: Iterable[Entry]) -> 
                 continue
             if reads.store in (*lost, *end.loss.pending):
                 yield f"'{cache.label}' (it can't refill while '{reads.store.label}' is down)"
-            else:
+            elif _is_involved(analyses, end, cache) or _is_involved(analyses, end, reads.store):
                 rise = f"from {show(reads.warm, '/s')} to {show(reads.cold, '/s')}"
                 yield f"'{cache.label}' (reads on '{reads.store.label}' would rise {rise})"
+
+
+def _is_involved(analyses: Analyses, end: Cascade, component: Component) -> bool:
+    """Return whether the outage makes the component fail requests, or takes any of its instances."""
+    return end.answers.failing(component) > SLIGHT or loses_instances(analyses.outages, end.loss, component)

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.domains import Domain
-from archlint.analysis.availability.losses import Instance, Undecided
+from archlint.analysis.availability.losses import Instance, Undecided, domains_in_use
 from archlint.analysis.cascades.cascade import Loss
 from archlint.analysis.cascades.stopping import SharedFate
 from archlint.checks.laws.failures.providers import is_sole_provider
@@ -17,7 +17,7 @@ from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.request import Request
 from archlint.queries.cost import Cost, cost, with_full_resources
 from archlint.queries.graph import Graph, graph, part_of, with_finding_counts, with_usage_of_limits
-from archlint.queries.headroom import MAX_MULTIPLE, Headroom, headroom, with_tried_values
+from archlint.queries.headroom import MAX_MULTIPLE, Headroom, headroom
 from archlint.queries.impact import Impact, impact_and_states
 from archlint.queries.obligations.answer import ObligationRow, rows
 from archlint.queries.obligations.claims import obligations
@@ -118,7 +118,7 @@ def review(analyses: Analyses, report: Report, request: Request) -> Review:
         owners={name: team for name, team in teams.items() if team is not None},
         tiers={name: str(tier) for name, tier in tiers.items() if tier is not None},
         objectives=objectives(analyses),
-        headroom=with_tried_values(limits, trials),
+        headroom=limits,
         ranking=ranked,
         outages=tuple(_outages(analyses, components, ranked, trials)),
         obligations=tuple(rows(obligations(analyses), analyses.today)),
@@ -198,8 +198,7 @@ def _component_outages(
 
 def _domains(analyses: Analyses, ranked: Ranking) -> list[Domain]:
     """Return the zones and regions in use, and the other domains that are among the worst failures."""
-    losses = analyses.single_failures.losses
-    domains = {domain for component in losses.components for domain in losses.shares(component)}
+    domains = domains_in_use(analyses.single_failures.losses)
     worst_labels = {loss.lost[0] for loss in ranked.sets[:WORST] if len(loss.lost) == 1}
     zones = []
     other_domains = []

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.utilisation import BUSY
@@ -18,7 +19,7 @@ SURE = 0.9
 """Below this chance to meet a target, about one month a year misses it."""
 
 
-def _worst(*, error: bool, warning: bool, info: bool) -> Severity | None:
+def _worst(*, error: bool = False, warning: bool, info: bool) -> Severity | None:
     """Return the highest severity whose flag is set, or None."""
     if error:
         return ERROR
@@ -27,22 +28,27 @@ def _worst(*, error: bool, warning: bool, info: bool) -> Severity | None:
     return INFO if info else None
 
 
+def _outage_severity(*, is_assumed: bool) -> Severity:
+    """Return the severity of an outage or overload. An assumed load makes at most a warning, as in `check`."""
+    return WARNING if is_assumed else ERROR
+
+
 def impact_severity(impact: Impact) -> Severity | None:
     """Return an error if a flow fails, a warning if one is otherwise hit, an info if late or unknown, else None."""
     states = {flow.state for flow in impact.flows} - {"untouched"}
+    if states & {"down", "partly down"}:
+        return _outage_severity(is_assumed=impact.is_assumed)
     is_hit = bool(states - {"late", "not known"} or impact.lost_messages)
     has_any_effect = bool(states or impact.behind or impact.failed or impact.jobs or impact.clients)
-    return _worst(error=bool(states & {"down", "partly down"}), warning=is_hit, info=has_any_effect)
+    return _worst(warning=is_hit, info=has_any_effect)
 
 
 def ranking_severity(ranking: Ranking) -> Severity | None:
     """Return an error if a loss exceeds an error budget, a warning for a single failure, an info for a double."""
     # Nearly every system has a single failure that stops it, such as its entry. So its cost decides.
-    return _worst(
-        error=any(loss.budget is not None and loss.budget[0] > 1 for loss in ranking.sets),
-        warning=bool(ranking.singles),
-        info=bool(ranking.sets),
-    )
+    if ranking.over_budget:
+        return _outage_severity(is_assumed=ranking.is_assumed)
+    return _worst(warning=bool(ranking.singles), info=bool(ranking.sets))
 
 
 def objectives_severity(objectives: Objectives) -> Severity | None:
@@ -59,9 +65,10 @@ def objectives_severity(objectives: Objectives) -> Severity | None:
             verdicts.append(flow.completion.met)
         if flow.full and flow.full_answers:
             verdicts.append(flow.full_met)
+    overloads = [overload for flow in with_targets for overload in flow.saturated]
     return _worst(
-        error=False in verdicts or any(flow.saturated for flow in with_targets),
-        warning=any(map(_is_at_risk, with_targets)),
+        error=False in verdicts or any(not overload.is_assumed for overload in overloads),
+        warning=bool(overloads) or any(map(_is_at_risk, with_targets)),
         info=None in verdicts,
     )
 
@@ -76,16 +83,20 @@ def _is_at_risk(flow: FlowSloResult) -> bool:
     return best_chance < SURE
 
 
-def headroom_severity(headroom: Headroom, needed: float = 1.0) -> Severity | None:
-    """Return an error if `needed` times the load does not fit, a warning if a limit is near, else at most an info."""
+def headroom_severity(
+    headroom: Headroom, needed: float = 1.0, fits_declared_load: Callable[[], bool] = lambda: True
+) -> Severity | None:
+    """Return an error if `needed` times the load does not fit, a warning if a limit is near, else at most an info.
+
+    `fits_declared_load` is only asked if each limit that is too low includes an assumed load.
+    """
     max_load_multiple = min((limit.at for limit in headroom.limits), default=float("inf"))
-    too_low = [limit for limit in headroom.limits if limit.at < needed * (1 - 1e-6)]
-    is_proven = any(not limit.estimated for limit in too_low)  # an assumed load makes at most a warning, as in `check`
+    too_low = [limit for limit in headroom.limits if limit.is_below(needed)]
+    assumed = [*(limit.estimated for limit in too_low), *(outage.estimated for outage in headroom.zone_outages)]
+    if assumed:
+        return _outage_severity(is_assumed=all(assumed) and (not too_low or fits_declared_load()))
     is_near_limit = max_load_multiple * BUSY < 1  # today's utilisation is above `BUSY`
-    fails_with_a_zone = bool(headroom.stopped)
-    return _worst(
-        error=is_proven or fails_with_a_zone, warning=bool(too_low) or is_near_limit, info=bool(headroom.limits)
-    )
+    return _worst(warning=is_near_limit, info=bool(headroom.limits))
 
 
 def cost_severity(cost: Cost) -> Severity | None:

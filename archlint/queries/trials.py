@@ -50,8 +50,8 @@ class OverrideTrials:
         return self._harms[value]
 
     def analyses(self, value: str) -> Analyses:
-        """Return the analyses of the systems with a `--set` value applied."""
-        return load_workspace(_with_overrides(self._request, (value,))).analyses
+        """Return the analyses of the systems with a `--set` value applied, at the load with default rates."""
+        return load_workspace(_with_overrides(self._request, (value,))).analyses.with_default_load
 
     def _run_trial(self, value: str) -> list[ReportedFinding] | None:
         """Run the checks with a `--set` value, and return the new or worse findings, or None if it is invalid."""

@@ -154,8 +154,8 @@ flows: {buy: {entry: web, through: [edge], slo: {availability: 99.9%, latency_p9
 )
 def test_what_slo_calls_enough_is_enough(ask, values):
     said = " ".join(ask("slo", *values, text=PARTS).split())
-    share = re.search(r"To meet the SLO, 'psp' needs (\S+%) availability \(currently 99%\)\.", said)[1]
-    time = re.search(r"To meet the p99 SLO, 'psp' must respond within (\S+s)\b", said)[1]
+    share = re.search(r"To meet the SLO 'psp' needs (\S+%) availability \(currently 99%\)", said)[1]
+    time = re.search(r"'psp' must respond within (\S+s) at p99", said)[1]
     applied = f"externals.psp.sla.availability={share}", f"externals.psp.latency.p99={time}"
     (flow,) = ask("slo --format json", *values, *applied, text=PARTS)["flows"]
     assert (flow["met"], flow["latencies"][0]["met"]) == (True, True)

@@ -437,6 +437,11 @@ class Losses:
         return False
 
 
+def domains_in_use(losses: Losses) -> list[Domain]:
+    """Return each domain that holds a share of a component, in the order of the components."""
+    return list(dict.fromkeys(domain for component in losses.components for domain in losses.shares(component)))
+
+
 def _has_standby_elsewhere(store: Component) -> bool:
     """Return whether the store's provider keeps a synchronous standby in another zone, whichever that is."""
     scope = stated(store.spec, "failover.scope")

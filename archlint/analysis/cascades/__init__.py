@@ -25,6 +25,7 @@ An outage has stages, and each is solved independently from the initial failure.
   instances leave rotation, and ends with autoscaling, is a stage of its own.
 - A cache still serves hits while its datastore is down. A datastore that doesn't set `primary` loses its primary with
   any of its zones. Only replica reads work until the failover completes.
+- The first stage is never autoscaled. An unknown replica count is the fewest possible, or the most for connections.
 - A component that is down sends no traffic, but a surviving caller may overload its dependencies.
 - A slow call waits for its timeout, and so do upstream callers. A bulkhead caps the number of waiting calls, and a
   circuit breaker ends the wait. If a pool is exhausted, a call holds its worker until `pool.acquire_timeout`, or for a

@@ -25,6 +25,7 @@ from archlint.analysis.cascades.limits import (
 from archlint.analysis.cascades.loss import Loss as Loss
 from archlint.analysis.cascades.loss import OutageModel as OutageModel
 from archlint.analysis.cascades.loss import (
+    count_before_loss,
     has_grown,
     initial_failing_shares,
     instances_left,
@@ -34,7 +35,7 @@ from archlint.analysis.cascades.loss import (
 )
 from archlint.analysis.cascades.occupancy import FullPool, Occupancy
 from archlint.analysis.cascades.overloads import Overloaded as Overloaded
-from archlint.analysis.cascades.overloads import with_last_loads
+from archlint.analysis.cascades.overloads import fits, with_last_loads
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.connections.callers import is_pooler
 from archlint.analysis.load.overload.mitigations import readers_hold_back, sheds_load
@@ -251,7 +252,7 @@ def _find_overloads(model: OutageModel, state: Cascade, contention: Contention) 
     affected = []
     for component, arriving in contention.now.arriving.items():
         gets_more = has_grown(arriving, healthy.arriving.get(component))
-        if gets_more or loss.domains or loss.gone(component):
+        if gets_more or loss.domains or loss.gone(component) or component in contention.substitutes:
             affected.append(_shared_capacity_of(component, loss) if isinstance(component, Topic) else component)
         if gets_more and isinstance(component, Topic) and model.capacity.limits_of(component):
             affected.append(component)
@@ -266,10 +267,14 @@ def _find_overloads(model: OutageModel, state: Cascade, contention: Contention) 
             limit_use(use.limit, component, healthy.handled.__getitem__) if use.limit else use_at_peak(component, load)
         )
         before = before or Use(load=0.0, capacity=math.inf)  # it was idle
-        # Ignore an existing overload that the failure doesn't make worse.
-        if exceeds(use.load, use.capacity * before.share):
+        # Ignore an existing overload that the failure doesn't make worse, unless it now hits other requests.
+        if exceeds(use.load, use.capacity * before.share) or component in contention.substitutes:
             rejected = 1.0 - use.capacity / use.load if _keeps_serving(component, use, state) else 1.0
-            yield Overloaded(component, before.load, use, use.affected * rejected, contention.gets_retries(component))
+            gets_retries = contention.gets_retries(component)
+            by_retries = gets_retries and fits(use_after(model, loss, component, contention.first_attempts))
+            yield Overloaded(
+                component, before.load, use, use.affected * rejected, gets_retries, is_by_retries=by_retries
+            )
 
 
 def _keeps_serving(component: Component, use: Use, state: Cascade) -> bool:
@@ -403,9 +408,9 @@ def hanging_in(model: OutageModel, state: Cascade) -> DelaySources:
     hung_shares = {}
     if state.loss.slow:
         for component, hung in state.loss.instances:
-            count = model.capacity.most_at_peak(component)
-            if isinstance(count, Known) and state.refused[component]:
-                hung_shares[component] = hung / count.value
+            count = count_before_loss(model, component, hung)
+            if count and state.refused[component]:
+                hung_shares[component] = hung / count
     client_pools = by_call(pool for pool in state.full_pools.values() if pool.server is None)
     return DelaySources(
         down=state.loss.slow,

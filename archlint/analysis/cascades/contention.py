@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from functools import cached_property
+from functools import cached_property, partial
 
 from archlint.analysis.cascades.answers import FailureRates
 from archlint.analysis.cascades.delays import Delays, DelaySources, mean
@@ -27,6 +27,7 @@ from archlint.analysis.load.connections.callers import calls_at, is_pooler
 from archlint.analysis.load.instances import serving_nodes
 from archlint.analysis.load.overload.breakers import can_trip
 from archlint.analysis.load.overload.waiting import requests_making
+from archlint.analysis.load.rates.known_load import defaults_of
 from archlint.analysis.load.rates.pace import periodic_rate
 from archlint.analysis.load.rates.propagation import Amount, Solution
 from archlint.analysis.load.rates.traffic import beyond_misses
@@ -67,7 +68,7 @@ class Contention:
         self._load = model.capacity.load
         # Callers see timeouts after a hang and immediate errors after a crash, and may retry these differently.
         attempts = model.amplification.relayed if loss.slow else model.amplification.of_errors
-        self._traffic = ShiftedTraffic(self._load.systems, answers, attempts, refused)
+        self._traffic = ShiftedTraffic(self._load.systems, answers, attempts, refused, defaults=defaults_of(self._load))
         self._call_rates_cache: dict[Caller, tuple[dict[Call, float], dict[Route, float]]] = {}
         self.now = shifted(self._load, answers, attempts, refused)
         self._refused = refused
@@ -75,6 +76,22 @@ class Contention:
     def offered(self, component: Component) -> Amount:
         """Return the load that the component gets after the loss."""
         return offered(self._load.solution, component, self.now.arriving[component])
+
+    @cached_property
+    def substitutes(self) -> set[Component]:
+        """Return the components that get calls which usually go elsewhere, such as a fallback or a cache's store."""
+        calls = (call for component in self._answers.touched for call in component.incoming_calls)
+        receivers: set[Component] = set()
+        for call in calls:
+            may_be_redirected = call.fallbacks or isinstance(call.target, Cache)
+            if may_be_redirected and not self._answers.is_stopped(call.caller):
+                usual = dict(self._load.traffic.reached(call))
+                receivers.update(receiver for receiver, _ in self._traffic.reached(call) if receiver not in usual)
+        return receivers
+
+    def first_attempts(self, component: Component) -> Amount:
+        """Return the load that the component gets after the loss, without retries."""
+        return offered(self._load.solution, component, self._without_retries.arriving[component])
 
     def gets_retries(self, component: Component) -> bool:
         """Return whether retries of failed requests add to the component's load."""
@@ -131,7 +148,8 @@ class Contention:
             else:
                 healthy_nodes = stated(server.spec, "shards") or 1
                 nodes = healthy_nodes
-            yield from short_of_connections(server, nodes, uses, self._instances_left, strained=nodes < healthy_nodes)
+            callers = partial(self._instances_left, at_most=True)  # more instances open more connections
+            yield from short_of_connections(server, nodes, uses, callers, strained=nodes < healthy_nodes)
 
     def _connection_use(self, call: Call, delays: Delays) -> ConnectionUse:
         """Return the call's rate, and the connections that it keeps busy now and before the loss."""
@@ -211,11 +229,11 @@ class Contention:
                     mean_wait = math.fsum(min(time, timeout) * share for time, share in share_by_wait.items())
                     yield entry_call, peak * mean_wait, peak * (usual_time(entry) or 0.0)
 
-    def _instances_left(self, caller: Component) -> int | None:
+    def _instances_left(self, caller: Component, *, at_most: bool = False) -> int | None:
         """Return the caller's number of instances after the loss, or None if that is unknown."""
         if isinstance(caller, Job):
             return caller.spec.replicas or 1
-        return instances_left(self._model, self._loss, caller, strained=self._is_strained(caller))
+        return instances_left(self._model, self._loss, caller, strained=self._is_strained(caller), at_most=at_most)
 
     @cached_property
     def _demands(self) -> dict[Service, Demand]:

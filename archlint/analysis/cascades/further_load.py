@@ -12,10 +12,10 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.cascades.fallback_load import TakenOver, taken_over, taking
 from archlint.analysis.formulas.graph import postorder
+from archlint.analysis.load.rates.known_load import AssumedTraffic, defaults_of
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.load.rates.pace import is_off_peak
 from archlint.analysis.load.rates.propagation import Amount, Solution, solve
-from archlint.analysis.load.rates.traffic import TrafficMap
 from archlint.analysis.requests.paths import alternatives, with_callers
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.records import replace
@@ -73,11 +73,11 @@ def _substitutes_of(call: Call) -> list[Component]:
     return substitutes
 
 
-class _AllAtOnce(TrafficMap):
+class _AllAtOnce(AssumedTraffic):
     """The traffic if each call reaches its targets and all their substitutes at once."""
 
     def __init__(self, load: Load, covered: Mapping[Call, Sequence[Component]]) -> None:
-        super().__init__(load.systems)
+        super().__init__(defaults_of(load), on_average=False)
         self._substitutes = covered
 
     def reached(self, call: Call) -> list[tuple[Component, float]]:

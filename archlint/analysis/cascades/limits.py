@@ -41,12 +41,13 @@ class Use:
     field: str = ""
     limit: ThroughputLimit | None = None
     access: str = "total"
+    _used: float | None = None
 
     @property
     def total_share(self) -> float:
         """Return the share of the whole component that all kinds of access use."""
-        if not self.capacity:
-            return self.share
+        if not self.capacity:  # other kinds of access may leave nothing
+            return self.share if self._used is None else self._used
         used_by_others = self.taken
         # `share` is relative to the capacity that the other kinds of access leave.
         return used_by_others + self.share * (1 - used_by_others)
@@ -121,7 +122,7 @@ def _declared_use(
         # Convert the broker's limit in bytes into messages per second.
         messages = sum(amounts(topic).total.value for topic in usage.element.topics.values())
         return Use(messages, messages / usage.used if usage.used else math.inf, field=usage.field)
-    return Use(usage.peak, max(0.0, usage.available), taken=usage.taken, field=usage.field)
+    return Use(usage.peak, max(0.0, usage.available), taken=usage.taken, field=usage.field, _used=usage.used_at_peak)
 
 
 def use_of(component: Component, load: Amount, lost: Set[Domain], topologies: Topologies | None) -> Use | None:
@@ -142,6 +143,12 @@ def use_at_peak(component: Component, load: Load, limits: Iterable[ThroughputLim
         return None
     use = fullest_use(component, load.solution.handled.__getitem__, load=load, limits=limits)
     return use if use is not None and use.load else None
+
+
+def is_overloaded_at_peak(component: Component, load: Load) -> bool:
+    """Return whether the peak is known to exceed the component's capacity in normal operation."""
+    use = use_at_peak(component, load)
+    return use is not None and exceeds(use.share, 1.0)
 
 
 def serves_under_overload(component: Component) -> bool:

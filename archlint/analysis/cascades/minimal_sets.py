@@ -539,6 +539,7 @@ def _add_cascades(
             entry: Stops(entry, share, _overload_behind(model, end, paths, entry))
             for entry, share in shares
             if share > _immediate_share(stops.get(entry)) + 1e-6
+            and share > failing_without(model, entry, (element,)) + 1e-6
         }
         if worse and times is not None:
             worse |= {stop.entry: stop for stop in _after_expiry(model, end, element, worse.values(), times)}

@@ -20,6 +20,7 @@ class Overloaded:
     """A component that gets more load than it can serve. `before` is its load in normal operation.
 
     `use` is what overloaded it. `later` is the overload in the last round, if other failures have changed its load.
+    `is_by_retries` means that its first attempts would fit.
     """
 
     component: Component
@@ -28,6 +29,7 @@ class Overloaded:
     refused: float
     includes_retries: bool = False
     later: Overloaded | None = None
+    is_by_retries: bool = False
 
     @property
     def final(self) -> Overloaded:
@@ -70,10 +72,16 @@ def with_last_loads(
     for component, overload in overloads.items():
         use = use_after(model, loss, component, loads)
         if use is not None and _should_report_last_load(use, overload):
-            includes_retries = counts_retries and use != use_after(model, loss, component, loads_without_retries)
-            later = replace(overload, use=use, includes_retries=includes_retries)
-            updated[component] = replace(overload, later=later)
+            first_attempts = use_after(model, loss, component, loads_without_retries) if counts_retries else use
+            later = replace(overload, use=use, includes_retries=use != first_attempts)
+            is_by_retries = overload.is_by_retries and fits(first_attempts)
+            updated[component] = replace(overload, later=later, is_by_retries=is_by_retries)
     return updated
+
+
+def fits(use: Use | None) -> bool:
+    """Return whether the load is within the capacity, or no capacity is known."""
+    return use is None or not exceeds(use.load, use.capacity)
 
 
 def _should_report_last_load(last: Use, overload: Overloaded) -> bool:

@@ -9,9 +9,10 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING
 
 from archlint.analysis.load.overload.amplification import REPORTED
+from archlint.analysis.load.rates.known_load import AssumedLoad, AssumedTraffic, defaults_of
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.load.rates.propagation import Amount, RunningSum, Solution, Traffic, solve
-from archlint.analysis.load.rates.traffic import TrafficMap, beyond_misses
+from archlint.analysis.load.rates.traffic import beyond_misses
 from archlint.analysis.requests.optional_caches import store_behind_optional_cache
 from archlint.analysis.timing.balancers import attempts_through_balancers, balancer_of
 from archlint.analysis.values import Known, Unknown
@@ -25,8 +26,11 @@ LEAST = 1e-12
 """A share below this is rounding error."""
 
 
-class ShiftedTraffic(TrafficMap):
-    """The traffic that arrives at each component, given which components answer."""
+class ShiftedTraffic(AssumedTraffic):
+    """The traffic that arrives at each component, given which components answer.
+
+    `defaults` must be those of the healthy load, or the difference between the two would count as shifted load.
+    """
 
     def __init__(
         self,
@@ -35,8 +39,9 @@ class ShiftedTraffic(TrafficMap):
         tries: Callable[[Call], float],
         refused: Mapping[Component, float] | None = None,
         is_down: Callable[[Component], bool] | None = None,
+        defaults: AssumedLoad | None = None,
     ) -> None:
-        super().__init__(systems)
+        super().__init__(defaults or AssumedLoad(systems, {}), on_average=False)
         self._rejected = refused or {}
         self._answers = answers
         self._is_down = is_down or answers.is_stopped
@@ -239,7 +244,7 @@ def shifted(
     """
     healthy = load.solution
     is_down = is_down or answers.is_stopped
-    traffic = ShiftedTraffic(load.systems, answers, tries, refused, is_down).below(
+    traffic = ShiftedTraffic(load.systems, answers, tries, refused, is_down, defaults_of(load)).below(
         (*refused, *answers.down_with_domains, *answers.without_hosts), load
     )
 

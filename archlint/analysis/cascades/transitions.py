@@ -10,7 +10,6 @@ from archlint.analysis.cascades.cascade import Cascade, cascade, strained, uses_
 from archlint.analysis.cascades.limits import Use
 from archlint.analysis.cascades.loss import Loss, OutageModel, scenario_of, use_after
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.load.rates.propagation import Amount, RunningSum
 from archlint.analysis.replication.failover import spreads_itself
 from archlint.analysis.timing.proxies import has_standby, standbys
@@ -83,8 +82,9 @@ def scaling_up(figures: OutageModel, end: Cascade) -> Iterator[tuple[Service, Us
                 yield service, use
 
 
-def shortages_in(model: OutageModel, end: Cascade, latencies: Latencies, load: Load) -> Iterator[Shortage]:
+def shortages_in(model: OutageModel, end: Cascade, latencies: Latencies) -> Iterator[Shortage]:
     """Yield the pools, consumers and the like that the loss overloads, or overloads further."""
+    load = model.capacity.load
     scenario = scenario_of(model, end.loss)
     services: list[Caller] = [component for component in strained(model, end) if isinstance(component, Service)]
     # A consumer group is reported at its first member, whichever member loses instances.

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from archlint.analysis.load.instances import greatest, rate_of_one, scale
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.requests.slo_scope import SloScope
-from archlint.analysis.technology import platforms_of, running
+from archlint.analysis.technology import behaves, platforms_of, running
 from archlint.analysis.values import Known, Unknown
 from archlint.records import dataclass, field
 from archlint.system.elements import Call, Component, Consume, Topic, stated
@@ -57,7 +57,7 @@ def may_have_throughput_limits(component: Component, knowledge: Catalogue) -> bo
 
 
 class Capacity:
-    """The number of instances at peak, exact or as an upper bound, and their latency objectives."""
+    """The number of instances at peak, exact or as bounds, and their latency objectives."""
 
     def __init__(self, load: Load, find_limits: LimitFinder = lambda _: ()) -> None:
         self.load = load
@@ -107,6 +107,17 @@ class Capacity:
         """Return an upper bound on the instances at peak: the exact number if known, else the maximum."""
         exact = self.instances_at_peak(component)
         return exact if isinstance(exact, Known) else greatest(component)
+
+    def least_at_peak(self, component: Component) -> Known[int] | Unknown:
+        """Return a lower bound on the instances at peak: the exact number if known, else what the load needs."""
+        size = scale(component)
+        if isinstance(size, Unknown) or isinstance(self.instances_at_peak(component), Known):
+            return self.most_at_peak(component)
+        if behaves(component, "spreads-over-zones"):  # its provider starts instances as requests arrive
+            return self.most_at_peak(component)
+        rate = rate_of_one(component)
+        needed = size.value.instances_for(self.load.at_least(component), rate.value) if isinstance(rate, Known) else 0
+        return Known(max(1, size.value.least, needed), "derived")  # at peak, it hasn't scaled to zero
 
     def latency_objective(self, component: Component) -> float | None:
         """Return the component's p99 objective in seconds, else that of the strictest flow that enters it."""

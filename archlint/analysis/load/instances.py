@@ -52,13 +52,13 @@ class Scale:
         """
         if self.is_fixed:
             return self.least
-        at_full_use = self._instances_for(load, rate_of_one)
+        at_full_use = self.instances_for(load, rate_of_one)
         # If even fully utilised instances reach the maximum, so does any lower target.
         if self.target is None:
             return at_full_use if at_full_use == self.most else None
-        return self._instances_for(load, rate_of_one * self.target)
+        return self.instances_for(load, rate_of_one * self.target)
 
-    def _instances_for(self, load: float, rate: float) -> int:
+    def instances_for(self, load: float, rate: float) -> int:
         """Return how many instances serve the load at this rate each, kept between `least` and `most`."""
         if rate <= 0:
             return self.most

@@ -8,14 +8,13 @@ from typing import Literal
 
 from archlint.analysis.cascades.answers import FailureRates
 from archlint.analysis.cascades.cascade import Cascade, Loss, OutageModel, answers_after, cascade
-from archlint.analysis.cascades.loss import partly_lost, with_guests
+from archlint.analysis.cascades.loss import count_before_loss, partly_lost, with_guests
 from archlint.analysis.cascades.transitions import cached_for, failing_over, scaling_up
 from archlint.analysis.cascades.zone_capacity import growth_time
 from archlint.analysis.replication.failover import fails_over_within_region, has_two_failovers, is_automatic
 from archlint.analysis.replication.recovery import failover_time, node_failover_time, response_time
 from archlint.analysis.replication.rotation import dead_share, is_unprobed, removal_of
 from archlint.analysis.requests.standbys import failover_controllers, failover_targets
-from archlint.analysis.values import Known
 from archlint.records import dataclass, replace
 from archlint.system.elements import Component, Flow, stated
 
@@ -87,7 +86,8 @@ def timeline(model: OutageModel, loss: Loss) -> Timeline:
         *(event for event in repairs if event.automatic is not False),
         *(Event("autoscaling", service, growth_time(service)) for service, _ in scaling_up(model, recovered)),
     )
-    now = cascade(model, _loss_before_events(loss, repairs, pending=(*manual, *automatic))) if automatic else recovered
+    at_first = replace(_loss_before_events(loss, repairs, pending=(*manual, *automatic)), unscaled=True)
+    now = cascade(model, at_first) if automatic else recovered
     awaited = tuple(event for event in automatic if _is_awaited(model, event, now))
     automatic = awaited or automatic
 
@@ -247,13 +247,12 @@ def _removals(model: OutageModel, initial: Cascade) -> Iterator[Event]:
     if hangs and (loss.components or initial.answers.down_with_domains):
         return  # whole components hang, rather than some of their instances
     with_failover = set(failing_over(model, initial))
-    lost_with_domains = [(service, lost) for service, lost, _ in partly_lost(model, loss)]
-    for component, lost in (*loss.instances, *lost_with_domains):
-        count = model.capacity.most_at_peak(component)
-        if component in with_failover or not isinstance(count, Known) or initial.answers.is_down(component):
+    named = ((component, lost, count_before_loss(model, component, lost)) for component, lost in loss.instances)
+    for component, lost, count in (*named, *partly_lost(model, loss)):
+        if component in with_failover or not count or initial.answers.is_down(component):
             continue
-        if hangs or dead_share(component, lost, count.value):
-            yield _removal_event(component, count.value, lost, hangs=hangs)
+        if hangs or dead_share(component, lost, count):
+            yield _removal_event(component, count, lost, hangs=hangs)
 
 
 def _removal_event(component: Component, instances: int, lost: int, *, hangs: bool) -> Event:
@@ -268,10 +267,10 @@ def _removal_event(component: Component, instances: int, lost: int, *, hangs: bo
 
 def removal_time(model: OutageModel, component: Component, lost: int) -> float:
     """Return the seconds for which dead instances fail requests, or 0 if unknown. This solves no cascade."""
-    count = model.capacity.most_at_peak(component)
-    if not isinstance(count, Known) or not dead_share(component, lost, count.value):
+    count = count_before_loss(model, component, lost)
+    if not count or not dead_share(component, lost, count):
         return 0.0
-    removal = removal_of(component, count.value, lost, hangs=False)
+    removal = removal_of(component, count, lost, hangs=False)
     return 0.0 if removal is None else removal.seconds or 0.0
 
 

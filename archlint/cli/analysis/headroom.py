@@ -65,7 +65,7 @@ def command(context: click.Context, /, to: float, after: str | None, format: str
     """
     request = request_of(context)
     workspace = open_workspace(context, request)
-    from archlint.queries.headroom import headroom, with_tried_values
+    from archlint.queries.headroom import fits_declared_load, headroom, with_tried_values
     from archlint.queries.severities import headroom_severity
     from archlint.queries.trials import OverrideTrials
     from archlint.report.analysis.headroom_text import headroom_text
@@ -92,6 +92,6 @@ def command(context: click.Context, /, to: float, after: str | None, format: str
             with_tried_values(result, OverrideTrials(request, workspace.analyses)), assumptions=workspace.assumptions
         )
     put_answer(context, "headroom", answer, partial(headroom_text, every=show_all))
-    return answer_exit_code(
-        context, workspace.mistakes, headroom_severity(answer, needed_factor), level, faults=answer.faults
-    )
+    fits_declared = partial(fits_declared_load, workspace.analyses, request, needed_factor, after)
+    severity = headroom_severity(answer, needed_factor, fits_declared) if level else None
+    return answer_exit_code(context, workspace.mistakes, severity, level, faults=answer.faults)

@@ -76,7 +76,7 @@ def command(
     workspace = open_workspace(context, request)
     from archlint.queries.severities import impact_severity, ranking_severity
 
-    analyses = workspace.analyses
+    analyses = workspace.analyses.with_default_load
     failed_names = of or down or slow or zone or region
     flow = None if of is None else _find_flow(analyses, of)
     if format == "svg" and (failed_names is None or flow is not None):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -47,8 +48,9 @@ def command(
     gate = context.params["fail_on"]
     quick = not thorough and gate in (None, "never", "error")  # even a flow that meets its SLO may be at risk
     with progress("computing"):
-        assumptions = (*workspace.assumptions, *estimates_behind_objectives(workspace.analyses.own_systems))
-        answer = replace(objectives(workspace.analyses, flow, quick=quick), assumptions=assumptions)
+        answer = objectives(workspace.analyses, flow, quick=quick)
+        estimates = estimates_behind_objectives(workspace.analyses.own_systems)
+        answer = replace(answer, assumptions=(*workspace.assumptions, *estimates, *answer.assumptions))
     if format in ("openslo", "prometheus"):
         put(
             _export_objectives(
@@ -57,7 +59,7 @@ def command(
             output,
         )
     else:
-        put_answer(context, "slo", answer, slo_text)
+        put_answer(context, "slo", answer, partial(slo_text, every=flow is not None))
     return answer_exit_code(context, workspace.mistakes, objectives_severity(answer))
 
 

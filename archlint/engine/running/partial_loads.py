@@ -26,7 +26,7 @@ from archlint.engine.running.readings import (
 from archlint.phrases import upper_first
 from archlint.plugin import WARNING, Check, Finding, Related, Trait, given, show
 from archlint.records import replace
-from archlint.system.elements import Broker, Call, Component, Consume, Element, Publish
+from archlint.system.elements import Broker, Cache, Call, Component, Consume, Element, Publish
 
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
@@ -144,9 +144,17 @@ def _components_with_relevant_load(subject: Element) -> list[Component]:
         return [subject, *subject.topics.values()]
     if isinstance(subject, Call):
         return [subject.caller, *subject.targets]
+    if isinstance(subject, Cache) and subject.backed_by is not None:
+        return [subject, *_serving_misses(subject.backed_by)]
     topic = subject.topic if isinstance(subject, Consume | Publish) else None
     component = topic or subject.component
     return [component] if component else []
+
+
+def _serving_misses(origin: Component) -> list[Component]:
+    """Return a cache's origin, what that calls if it is a service, and the servers that these run on."""
+    called = (target for call in getattr(origin, "calls", ()) for target in call.targets)
+    return [part for component in (origin, *called) for part in (component, component.host)]
 
 
 def _reads_load_of(components: Set[Component]) -> Callable[[Element], bool]:

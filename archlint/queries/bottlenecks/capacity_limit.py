@@ -65,7 +65,6 @@ class CapacityLimit:
     _forecast: Forecast | None = None
     _peak_share: float | None = None
     """The usage of consumers at peak, if a queue lets them handle less than the peak."""
-    _is_sized_by_check: bool = False
     _is_of_busiest: bool = False
     _amount: str = ""
     """The available amount alone, if `limit` also explains how it is used."""
@@ -76,6 +75,9 @@ class CapacityLimit:
     def override(self) -> str:
         """Return the `--set` value that applies `enough`."""
         return f"{self._system}:{self.field}={self.enough}"
+
+    def is_below(self, multiple: float) -> bool:
+        return self.at < multiple * (1 - 1e-6)
 
     def is_bottleneck_of(self, flow: str) -> bool:
         """Return whether the flow loads the resource, other than through an optional call."""
@@ -90,14 +92,14 @@ class CapacityLimit:
         return replace(self, note=". ".join(filter(None, (self.note, note))))
 
     @property
+    def is_of_throughput(self) -> bool:
+        """Return whether it limits requests or messages per second, which count an autoscaler's maximum replicas."""
+        return self.resource in ("capacity", "consumers")
+
+    @property
     def is_of_busiest(self) -> bool:
         """Return whether the usage is that of the busiest consumer, which is above the group's."""
         return self._is_of_busiest
-
-    @property
-    def is_sized_by_check(self) -> bool:
-        """Return whether `enough` is the value that clears a finding, which may include a safety margin."""
-        return self._is_sized_by_check
 
     @property
     def forecast(self) -> Forecast | None:

@@ -134,7 +134,6 @@ def crossing_limit(
         quota=next(quota_fields, ""),
         note=note,
         _resource_name=resource_name,
-        _is_sized_by_check=bool(enough),
     )
 
 

@@ -119,8 +119,11 @@ def _pool_limit(store: Component, sweep: Sweep, builder: LimitBuilder) -> Capaci
         field = route_of(call, "pool.size")
         if is_exceeded:
             sufficient_pool_size = replace(today, caller=_caller_today(at_limit, today)).size_that_fits
-        if at_limit.replicas > 1:
-            note = _replica_limit_note(store, at_limit)
+        # If other callers scale too, the count only holds at this load, and isn't a safe maximum.
+        others_scale = any(other.each for other in at_limit.callers if other is not at_limit.caller)
+        if at_limit.replicas > 1 and not others_scale:
+            replicas = f"{at_limit.replicas} '{call.caller.label}' replicas"
+            note = f"'{store.label}' allows {max_connections} connections, enough for {replicas}"
 
     breakdown = _connection_breakdown(pooler or call.caller, at_limit)
     # `opened` counts all replicas that today's load needs, and `held` only those that can run.
@@ -143,21 +146,6 @@ def _connection_breakdown(client: Component, at_limit: Crowded) -> str:
     if at_limit.others:
         breakdown += f" + {at_limit.others}"
     return breakdown
-
-
-def _replica_limit_note(store: Component, at_limit: Crowded) -> str:
-    """Return a note on how many replicas of the deciding caller fit within the store's connection limit."""
-    caller = at_limit.caller.call.caller
-    note = (
-        f"'{store.label}' allows {at_limit.most} connections, enough for {at_limit.replicas} '{caller.label}' replicas"
-    )
-    for other in at_limit.callers:
-        if other is at_limit.caller or not other.each:  # without a rate per replica, its count is fixed
-            continue
-        needs_more_than_max_replicas = other.replicas(at_limit.at) > other.most
-        if needs_more_than_max_replicas:
-            return f"{note}, because its other callers also need more replicas at that load"
-    return note
 
 
 def _caller_today(at_limit: Crowded, today: Crowded) -> Caller:

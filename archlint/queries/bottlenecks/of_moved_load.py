@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterator, Mapping
 from functools import cache, partial
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.availability.losses import domains_in_use
 from archlint.analysis.cascades.cascade import Cascade, Loss, cascade, uses_in
 from archlint.analysis.cascades.contention import Contention
 from archlint.analysis.cascades.limits import Use
@@ -48,8 +49,7 @@ def moved_loads(sweep: Sweep) -> Iterator[MovedLoad]:
     def uses(state: Cascade, analyses: Analyses) -> Mapping[Component, Use]:
         return uses_in(replace(model, capacity=analyses.capacity), state)
 
-    domains = dict.fromkeys(domain for part in model.losses.components for domain in model.losses.shares(part))
-    for zone in (domain for domain in domains if domain.kind == "zone"):
+    for zone in (domain for domain in domains_in_use(model.losses) if domain.kind == "zone"):
         state = cascade(model, Loss(domains=frozenset({zone})), follow=False)
         uses_after_loss = partial(uses, state)
         uses_at_multiple = cache(partial(sweep.read, getter=uses_after_loss))

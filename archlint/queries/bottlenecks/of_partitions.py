@@ -51,7 +51,8 @@ def hot_partitions_without_a_zone(sweep: Sweep, builder: LimitBuilder) -> Iterat
         if not healthy or not after_loss or not after_loss.peak:
             continue
         loses_some_capacity = 0 < after_loss.limit < healthy.limit
-        if not loses_some_capacity or not has_hot_key(consume):
+        is_last_consumer = after_loss.serving == 1  # it gets every message, whatever the keys
+        if not loses_some_capacity or is_last_consumer or not has_hot_key(consume):
             continue
         if start := multiple_of(partial(use, consume), sweep.end):
             limit = builder.build(given(consume.topic), "partition_key.hottest", _RESOURCES["LAW080"], start, "LAW080")

@@ -73,14 +73,18 @@ class Sweep:
     """Searches up to the multiple `to`. `analyses` are those of the request: its load counts as 1.
 
     All elements that go in and come out are those of `today`, a copy whose load can grow. The search notes
-    fields that are `missing`, and `other_limits` that are exceeded whatever the load.
+    fields that are `missing`, and `other_limits` that are exceeded whatever the load. The load includes default rates,
+    unless it `is_declared`.
     """
 
-    def __init__(self, analyses: Analyses, request: Request, codes: Collection[str], to: float) -> None:
+    def __init__(
+        self, analyses: Analyses, request: Request, codes: Collection[str], to: float, *, is_declared: bool = False
+    ) -> None:
         multiplier = LoadMultiplier()
         self.today = analyses_with_multiplier(multiplier, analyses)
         self.end = to * JUST_ABOVE
-        self.today.load = with_defaults(self.today.load)  # as `check` does
+        if not is_declared:
+            self.today.load = with_defaults(self.today.load)
         # Leave room beyond `to`, to tell whether an overload that starts there lasts or is only brief.
         highest_multiple = to * (1 + 2 * BRIEF)
         self.growing = GrowingAnalyses(self.today, multiplier, highest_multiple)
@@ -267,7 +271,9 @@ class Sweep:
         if component is None:
             return None
         for resource, share in self.read(multiple, partial(utilisations, component)).items():
-            if math.isclose(share, exposure(raised)):
+            # A pool may be exactly as full as its service's capacity then, but not today.
+            is_of_other_element = isinstance(resource, Element) and resource is not raised.subject
+            if math.isclose(share, exposure(raised)) and not is_of_other_element:
                 return self.read(1.0, partial(utilisations, component)).get(resource)
         return None
 

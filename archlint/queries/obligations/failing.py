@@ -48,6 +48,7 @@ def left_out_note(failing: list[Obligation]) -> str:
 
 def _is_shown_to_fail(claim: Obligation, analyses: Analyses, *, follows_cascades: bool) -> bool:
     """Return whether the model already predicts that the claim's experiment would fail."""
+    analyses = analyses.with_default_load
     if isinstance(claim.at, Cache) and claim.trial.name == "cold-cache":
         reads = cold_reads(claim.at, analyses.capacity)
         return reads is not None and reads.is_too_much

@@ -160,7 +160,7 @@ def with_recovery_times(claims: list[Obligation], analyses: Analyses) -> Iterato
     timeline_of = cache(lambda related, loss: timeline(related.outages, loss))
 
     def recovery_seconds(flow: Flow, loss: Loss) -> float:
-        related = analyses.among_related(flow.system)
+        related = analyses.among_related(flow.system).with_default_load
         if can_simulate or loss.domains:
             return timeline_of(related, loss).interruption(flow)
         # The system is too large to simulate each outage, so count only the time to remove the lost instance.

@@ -101,7 +101,7 @@ def impact(component: Component, lost: Impact, analyses: Analyses) -> tuple[Runb
     """Return the lines of the section "Impact": the effect of a component's loss on users, callers and messages."""
     flows = {flow.label: flow for system in analyses.systems.values() for flow in system.flows.values()}
     lines = [*_user_lines(lost, flows), *_message_lines(component, lost), *_time_lines(lost)]
-    lines += _caller_lines(component, cascades=bool(lost.failed))
+    lines += _caller_lines(component, cascades=bool(lost.key_failures))
     if isinstance(component, Job):
         lines.append(RunbookLine("The job's work is delayed until a run succeeds."))
     if _NOT_FOLLOWED in lost.notes:
@@ -127,7 +127,7 @@ def _user_lines(lost: Impact, flows: Mapping[str, Flow]) -> Iterator[RunbookLine
     if lost.clients and not any(flow.failing for flow in lost.flows):
         shares = ", ".join(f"'{client.client}' ({show(client.failing, 'fraction')})" for client in lost.clients)
         yield RunbookLine(f"Clients see errors: {shares}.", answers="who")
-    for failed in lost.failed:
+    for failed in lost.key_failures:
         yield RunbookLine(f"Cascading failure: {failed.reason}.", answers="who")
 
 

@@ -12,7 +12,7 @@ from archlint.analysis.load.consumers import consumers, parallelism, sharing
 from archlint.analysis.load.instances import fewest, greatest
 from archlint.analysis.operations.platforms import platform_has
 from archlint.analysis.orchestration import EVERY_HOST, is_called
-from archlint.analysis.usage.consumers import consumers_needed
+from archlint.analysis.usage.consumers import consumers_needed, replicas_that_relieve
 from archlint.analysis.usage.model import Usage
 from archlint.analysis.usage.resources import usages
 from archlint.analysis.values import Known
@@ -48,7 +48,18 @@ def demand_for(service: Component, analyses: Analyses, advised: Mapping[str, tup
     running = analyses.capacity.instances_at_peak(service)
     if isinstance(running, Known) and stated(service.spec, "replicas.max"):
         reasons.append((f"autoscaling runs {running.value} instances at peak", running.value))
+    if relief := replicas_for_relief(service):
+        reasons.append((f"the busiest consumer keeps as many partitions until there are {relief} instances", relief))
     return Demand(at_peak, reasons)
+
+
+def replicas_for_relief(service: Component) -> int:
+    """Return the fewest replicas at which a pure consumer's busiest one gets fewer partitions, or 0 if any do."""
+    current = fewest(service)
+    if is_called(service) or not isinstance(current, Known):
+        return 0
+    counts = (replicas_that_relieve(consume, current.value) or 0 for consume in getattr(service, "consumes", ()))
+    return max(counts, default=0)
 
 
 def _instances_for(service: Component, usage: Usage) -> int:
@@ -85,7 +96,7 @@ def most_instances(service: Component, demand: Demand) -> int | None:
     elif demand.at_peak > size.value:
         target = max(count for _, count in demand.reasons)
     else:
-        target = math.ceil(1.5 * size.value)
+        target = max(math.ceil(1.5 * size.value), replicas_for_relief(service))
     return min([target, *(limit.most for limit in instance_limits(service))])
 
 

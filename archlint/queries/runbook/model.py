@@ -10,7 +10,7 @@ from archlint.records import dataclass
 class RunbookLine:
     """A sentence in a runbook. If `field` is set, the sentence asks the user to set that field.
 
-    `answers` is "who", "time" or "cause" for the lines that a page begins with.
+    `answers` is "who", "time", "cause" or "load" for the lines that a page begins with.
     `is_untested` marks a drill without a date.
     """
 

@@ -8,18 +8,19 @@ from collections.abc import Iterator, Mapping, Sequence
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits.disks import disk_use
 from archlint.analysis.limits.growth import WITH_LOAD
-from archlint.analysis.load.rates.known_load import is_assumed, with_defaults
-from archlint.analysis.technology import known_technology
+from archlint.analysis.technology import catalogue_of, known_technology, running
 from archlint.analysis.usage.resources import share_used
 from archlint.analysis.values import Known
 from archlint.engine.request import Request
 from archlint.knowledge.measures import MEASURES
 from archlint.knowledge.metrics.mapping import MetricMapping
-from archlint.knowledge.technology import Technology
+from archlint.knowledge.technology import Setting, Technology
 from archlint.plugin import show
+from archlint.queries.assumed_loads import assumed_loads_behind, assumes_line
 from archlint.queries.bottlenecks import CapacityLimit
 from archlint.queries.bottlenecks.capacity_limit import format_multiple
 from archlint.queries.bottlenecks.of_connections import POOL_MEASURES
+from archlint.queries.graph import is_at_max_replicas, receivers_of
 from archlint.queries.headroom import MAX_MULTIPLE, headroom
 from archlint.queries.impact import Impact
 from archlint.queries.incident_response import contact_of
@@ -38,7 +39,7 @@ from archlint.queries.runbook.signals import diagnostic_queries
 from archlint.queries.runbook.steps import steps
 from archlint.queries.trials import advice_trials
 from archlint.records import replace
-from archlint.system.elements import Call, Client, Component, Datastore, Topic, stated
+from archlint.system.elements import Cache, Call, Client, Component, Datastore, Topic, given, stated
 
 WORK = 200 * 200
 """The most pages times components of related systems for which each cascade is followed.
@@ -48,7 +49,6 @@ A cascade visits all these components.
 MAX_COMPONENTS_FOR_HEADROOM = 100
 """With more components, the search of `headroom` takes longer than the page that someone waits for."""
 MAX_LIMIT_LINES = 4
-_ASSUMED = " (assumed load)"
 _KINDS = {"external": "external service"}
 _LIMITED_BY = {"external": "rate_limit", "job": "duration_max"}
 _DECLARED_LIMITS = {
@@ -68,10 +68,11 @@ _UNITS: Mapping[str, str] = {
 
 
 def pages(
-    analyses: Analyses, request: Request, mapping: MetricMapping, names: tuple[str, ...] = ()
+    declared: Analyses, request: Request, mapping: MetricMapping, names: tuple[str, ...] = ()
 ) -> list[RunbookPage]:
     """Return the runbook pages of all components except clients and topics, or of `names`, in manifest order."""
-    drills = _drills_by_component(analyses)
+    analyses = declared.with_default_load
+    drills = _drills_by_component(declared)  # the same claims as in `archlint obligations`
     components = [
         component
         for system in analyses.own_systems
@@ -82,12 +83,11 @@ def pages(
     scaling = scaling_advice(components, analyses, request, trials)
     impacts = _impacts(components, analyses)
     ranks = {part: rank for rank, part in enumerate(_worst_first(impacts, analyses))}
-    limits = _limits_by_component(components, analyses, request)
-    assumed = analyses.under(with_defaults(analyses.load))
+    limits = _limits_by_component(components, declared, request)
     without_risks = [
         replace(
             _page(Series(part, mapping), analyses, tuple(drills.get(part, ())), scaling.get(part), impacts[part]),
-            limits=_limits(part, analyses, assumed, limits.get(part.label, ())),
+            limits=_limits(part, analyses, limits.get(part.label, ())),
             rank=ranks[part],
         )
         for part in components
@@ -191,50 +191,60 @@ def _page(
         owner=RunbookLine(str(owner)) if owner else RunbookLine("no owner is set", field="owner"),
         file=file,
         line=line,
-        meaning=tuple(meaning(component)),
+        meaning=(*meaning(component), *_assumption_lines(component, lost, analyses)),
         impact=impact(component, lost, analyses),
         diagnostics=diagnostic_queries(series, technology, analyses),
         steps=steps(component, analyses, scaling, lost),
         avoid=warnings,
         limits=(),
         drills=drills,
-        symptoms=tuple(_error_texts(technology)),
+        symptoms=_error_texts(component, technology) if technology else (),
         seen=user_symptoms(lost),
         contact=contact_of(component, owner),
     )
 
 
-def _limits(
-    component: Component, analyses: Analyses, assumed: Analyses, limits: Sequence[CapacityLimit]
-) -> tuple[RunbookLine, ...]:
+def _assumption_lines(component: Component, lost: Impact, analyses: Analyses) -> Iterator[RunbookLine]:
+    """Return one line on the default rates behind the page: in the component's load, or one that its loss affects."""
+    own = list(receivers_of(component))
+    if isinstance(component, Cache) and component.backed_by is not None:
+        own.append(component.backed_by)
+    assumed = dict.fromkeys((*assumed_loads_behind(analyses, own), *lost.assumed_loads))
+    return (RunbookLine(f"{text}.", answers="load") for text in assumes_line(list(assumed)))
+
+
+def _limits(component: Component, analyses: Analyses, limits: Sequence[CapacityLimit]) -> tuple[RunbookLine, ...]:
     """Return a line on the usage of each of a component's limits, or else one that asks for a limit.
 
-    `limits` are its rows in `archlint headroom`. `assumed` is `analyses` with defaults for undeclared loads.
+    `limits` are its rows in `archlint headroom`.
     """
     question = RunbookLine("Set its limit to see the headroom", field=_LIMITED_BY.get(component.kind, "capacity"))
-    lines = [_usage_line(component, limit) for limit in limits[:MAX_LIMIT_LINES] if limit.used is not None]
-    capacity_used = share_used(component, assumed.load, analyses.latencies)
+    lines = [_usage_line(component, limit, analyses) for limit in limits[:MAX_LIMIT_LINES] if limit.used is not None]
+    capacity_used = share_used(component, analyses.load, analyses.latencies)
     # Overall capacity is only worth a line if it is fuller than every resource in `limits`.
     if capacity_used is not None and all(
         round(capacity_used, 2) > round(limit.used_at_peak or 0.0, 2) for limit in limits
     ):
-        qualifier = _ASSUMED if is_assumed(component, assumed.load, analyses.load) else ""
-        lines.append(RunbookLine(f"capacity: {capacity_used:.0%} used at peak{qualifier}"))
-    lines += _technology_limit_lines(component, assumed)
+        replicas = _max_replicas_text(component) if is_at_max_replicas(component, capacity_used, analyses) else ""
+        lines.append(RunbookLine(f"capacity: {capacity_used:.0%} used at peak{replicas}"))
+    lines += _technology_limit_lines(component, analyses)
     lines += _declared_limit_lines(component)
     return tuple(lines) or (question,)
 
 
-def _usage_line(component: Component, limit: CapacityLimit) -> RunbookLine:
+def _max_replicas_text(component: Component) -> str:
+    most = stated(component.spec, "replicas.max")
+    return f" with the maximum of {most} replicas" if most else ""
+
+
+def _usage_line(component: Component, limit: CapacityLimit, analyses: Analyses) -> RunbookLine:
     """Return a resource's usage at peak, and the load that saturates it unless today's does."""
     topic = "" if limit.component == component.label else f"{limit.component} "
     text = f"{topic}{limit.resource_title}: {limit.used_at_peak:.0%} used at peak"
     if limit.used_at_peak != limit.used:
         text += f" ({limit.used:.0%} sustained)"
-    if limit.resource in ("capacity", "consumers") and (most := stated(component.spec, "replicas.max")):
-        text += f" with the maximum of {most} replicas"
-    if limit.estimated:
-        text += _ASSUMED
+    if limit.is_of_throughput or is_at_max_replicas(component, given(limit.used), analyses):
+        text += _max_replicas_text(component)
     saturating_multiple = limit.at
     if saturating_multiple <= 1:
         return RunbookLine(text)
@@ -282,7 +292,22 @@ def _declared_limit_lines(component: Component) -> Iterator[RunbookLine]:
             yield RunbookLine(f"{field}: {show(value, unit)}")
 
 
-def _error_texts(technology: Technology | None) -> Iterator[str]:
-    """Yield the error texts of a technology's limits, as clients log them."""
-    texts = dict.fromkeys(limit.error for limit in (technology.limits if technology else ()) if limit.error)
-    yield from texts
+def _error_texts(component: Component, technology: Technology) -> tuple[str, ...]:
+    """Return the errors that clients log at the limits of a component's technology, in its mode and with its engine."""
+    running_as = given(running(component))
+    engines = [variant for variant in technology.variants if variant.runs]
+    errors = _errors_in_mode(technology, running_as.mode)
+    # A managed service has the limits of all its engines. If none is named, only their common errors are certain.
+    for engine in [engine for engine in engines if engine.runs in running_as.lineage] or engines:
+        with_engine = _errors_in_mode(technology, running_as.mode or engine.mode)
+        errors = [error for error in errors if error in with_engine]
+    # A limit may hold for every engine, but quote the error of one.
+    limits = catalogue_of(component).limits
+    foreign = {limit.error for engine in engines for limit in limits(given(engine.runs))}
+    foreign -= {limit.error for engine in running_as.lineage[1:] for limit in limits(engine)}
+    return tuple(error for error in errors if error not in foreign)
+
+
+def _errors_in_mode(technology: Technology, mode: str | None) -> list[str]:
+    limits = (limit for limit in technology.limits if limit.condition.holds(Setting(mode)) is not False)
+    return list(dict.fromkeys(limit.error for limit in limits if limit.error))

@@ -18,6 +18,7 @@ from archlint.queries.runbook.instance_counts import (
     demand_for,
     instance_limits,
     most_instances,
+    replicas_for_relief,
     replicas_route,
     with_conflict,
 )
@@ -89,6 +90,8 @@ def _advice(
     service: Component, demand: Demand, count: int | None, up_to_peak: _Harm | None, forbidden: _Harm | None
 ) -> Scaling:
     """Return the advice to scale to `count`, given the harm of serving the peak and the harm that forbids more."""
+    if count is not None and count < replicas_for_relief(service):
+        count = None  # it would cause a rebalance, and add no throughput
     limits = list(instance_limits(service))
     if forbidden is not None:
         warning = f"Do not run {forbidden.count} instances{forbidden.condition}. At that scale, {forbidden.text}"

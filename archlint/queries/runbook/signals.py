@@ -9,16 +9,19 @@ from archlint.analysis.limits.connection_growth import held_at_peak
 from archlint.analysis.load.topics.lag import allowed_lag
 from archlint.analysis.operations.platforms import offers, platform_has
 from archlint.analysis.orchestration import is_scheduled
+from archlint.analysis.requests.objectives import LatencyLimit, limits_of
+from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.settings.configuration import named_setting
 from archlint.analysis.technology import runs
 from archlint.analysis.values import Known
 from archlint.knowledge.technology import Signal, Technology
+from archlint.phrases import listed
 from archlint.plugin import show
 from archlint.queries.monitoring.series import Requests, Series, first_of, zero_if_only_probes
 from archlint.queries.runbook.model import DiagnosticQuery
 from archlint.queries.runbook.titles import TITLES
 from archlint.records import replace
-from archlint.system.elements import Broker, Component, Consume, Element, Job, Service, given, stated
+from archlint.system.elements import Broker, Component, Consume, Element, Flow, Job, Service, given, stated
 
 MAX_DIAGNOSTICS = 3
 ANSWERS = "whether each node answers"
@@ -218,13 +221,21 @@ def _caller_diagnostics(series: Series) -> Iterator[DiagnosticQuery]:
         )
 
 
-def _latency_diagnostic(shows: str, requests: Sequence[Requests], q: float, limit: float, why: str) -> DiagnosticQuery:
-    """Return the diagnostic query for a latency quantile above `limit`."""
+def _latency_diagnostic(
+    shows: str, requests: Sequence[Requests], q: float, limit: float | None, why: str
+) -> DiagnosticQuery:
+    """Return the diagnostic query for a latency quantile above `limit`.
+
+    If no one limit applies to all the requests, the query has no alert, and `why` says what is unhealthy.
+    """
     quantiles = [*(source.quantile(q) for source in requests), *zero_if_only_probes(requests, is_timed=True)]
+    by_route = requests[0].by_route().quantile(q)
+    if limit is None:
+        return replace(_diagnostic(shows, quantiles, why, None, is_generic=False), query=by_route)
     diagnostic = _diagnostic(shows, quantiles, f"above {show(limit, 's')} ({why})", limit, is_generic=False)
     # The alert counts slow requests, because a quantile is interpolated in its bucket and can be far too high.
     slow = first_of(f"({source.slow_rate(limit)}) / {source.timed_rate()}" for source in requests)
-    return replace(diagnostic, query=requests[0].by_route().quantile(q), fires=f"({slow}) > {1 - q:.6g}")
+    return replace(diagnostic, query=by_route, fires=f"({slow}) > {1 - q:.6g}")
 
 
 def _lag_diagnostics(consume: Consume, series: Series, analyses: Analyses) -> Iterator[DiagnosticQuery]:
@@ -330,18 +341,47 @@ def _error_rate_diagnostics(series: Series, service: Service, analyses: Analyses
 
 def _served_latency_diagnostics(series: Series, service: Service, analyses: Analyses) -> Iterator[DiagnosticQuery]:
     """Yield the query on a service's latency. Its threshold comes from an SLO, or is twice the declared p99."""
-    requests = series.timed()
-    latency_targets = analyses.objectives.latency_at(service)
-    declared_p99 = stated(service.spec, "latency.p99")
-    if latency_targets:
+    if latency_targets := analyses.objectives.latency_at(service):
         limit = latency_targets[-1]
-        why = f"the '{limit.at.name}' SLO"
-        diagnostic = _latency_diagnostic(f"{limit.name} of its answers", requests, limit.q, limit.seconds, why)
+        shows = f"{limit.name} of its answers"
+        if isinstance(limit.at, Flow):
+            diagnostic = _flow_latency_diagnostic(shows, series, limit.at, limit)
+        else:
+            why = f"the '{limit.at.name}' SLO"
+            diagnostic = _overall_latency_diagnostic(shows, series, service, limit.q, limit.seconds, why)
         diagnostic = replace(diagnostic, title=f"{limit.name} latency")
         with_slo_alerts: Sequence[Element] = service.entered_by or [service]
         yield _without_alert(diagnostic) if limit.at in with_slo_alerts else diagnostic
-    elif declared_p99:
-        yield _latency_diagnostic("p99 of its answers", requests, 0.99, 2 * declared_p99, "twice its latency.p99")
+    elif p99 := stated(service.spec, "latency.p99"):
+        yield _overall_latency_diagnostic("p99 of its answers", series, service, 0.99, 2 * p99, "twice its latency.p99")
+
+
+def _overall_latency_diagnostic(
+    shows: str, series: Series, service: Service, q: float, limit: float, why: str
+) -> DiagnosticQuery:
+    """Return the query for a limit on all of a service's requests. It has no row for each route if routes differ."""
+    requests = series.timed()
+    diagnostic = _latency_diagnostic(shows, requests, q, limit, why)
+    flow_targets = (target for flow in service.entered_by for target in limits_of(flow, SloScope.objective(flow)))
+    has_slower_flow = any(target.seconds > limit for target in flow_targets)
+    if has_slower_flow or any(operation.latency for operation in service.operations.values()):
+        return replace(diagnostic, query=requests[0].quantile(q))
+    return diagnostic
+
+
+def _flow_latency_diagnostic(shows: str, series: Series, flow: Flow, limit: LatencyLimit) -> DiagnosticQuery:
+    """Return the query for the strictest flow's SLO, with a threshold only if it selects no other requests."""
+    entry = series.component
+    field = limit.field.removeprefix("slo.")
+    targets = {other.name: getattr(SloScope.objective(other), field, None) for other in entry.entered_by}
+    has_internal_callers = any(call.caller.kind != "client" for call in entry.incoming_calls)
+    is_for_all = set(targets.values()) == {limit.seconds} and not has_internal_callers
+    if is_for_all or series.of_flow(flow):
+        requests = series.timed(None if is_for_all else flow)
+        return _latency_diagnostic(shows, requests, limit.q, limit.seconds, f"the '{flow.name}' SLO")
+    slos = [f"{show(seconds, 's')} for '{name}'" for name, seconds in targets.items() if seconds]
+    why = f"a flow's routes exceed its own SLO ({listed(slos, most=4)})"
+    return _latency_diagnostic(shows, series.timed(), limit.q, None, why)
 
 
 def _instance_diagnostics(series: Series) -> Iterator[DiagnosticQuery]:

@@ -7,12 +7,10 @@ from collections.abc import Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.instances import fewest
 from archlint.analysis.orchestration import is_called
-from archlint.analysis.usage.consumers import replicas_that_relieve
 from archlint.analysis.values import Known
 from archlint.queries.commands import Commands
 from archlint.queries.impact import Impact
 from archlint.queries.recovery.component import pause_steps, recovery_of, switch_steps
-from archlint.queries.recovery.failover import declares_failover
 from archlint.queries.recovery.step import NO_COST, NOT_NEEDED, ON_CALL, RecoveryStep, with_command
 from archlint.queries.runbook.scaling import Scaling
 from archlint.records import replace
@@ -31,8 +29,10 @@ def steps(component: Component, analyses: Analyses, scaling: Scaling | None, los
     """Return a component's mitigation steps, the cheapest first."""
     commands = Commands(component, analyses.knowledge)
     recovery = recovery_of(component, commands, analyses)
-    containment = [*switch_steps(component), *_containment_steps(component, lost)]
-    cheap_first = [*containment, *recovery.rollback]
+    pauses = (replace(step, do=f"if it is down, {step.do}") for step in pause_steps(lost.messages, [component.label]))
+    urgent = [*switch_steps(component), *pauses]
+    containment = list(_containment_steps(lost))
+    cheap_first = [*urgent, *recovery.rollback]
     for action in commands.actions():
         do = f"if {action.when}, {action.do}" if action.when else action.do
         step = RecoveryStep(
@@ -43,21 +43,16 @@ def steps(component: Component, analyses: Analyses, scaling: Scaling | None, los
         cheap_first.append(_scale_up_step(component, commands, scaling.count, scaling.trade_offs))
     elif scaling is not None and scaling.avoid and is_called(component):
         cheap_first.append(_RATE_LIMIT)
-    cheap_first += [*recovery.platform, *recovery.failover, *recovery.without_controller, *recovery.full_restart]
-    cheap_first += [*recovery.data, *_redrive_steps(lost)]
-    first = [*containment, *recovery.first]
+    cheap_first += [*recovery.platform, *recovery.failover, *containment, *recovery.without_controller]
+    cheap_first += [*recovery.full_restart, *recovery.data, *_redrive_steps(lost)]
+    first = [*urgent, *recovery.first, *containment]
     return tuple(replace(step, is_first=step in first) for step in cheap_first)
 
 
-def _containment_steps(component: Component, lost: Impact) -> Iterator[RecoveryStep]:
-    """Yield the steps that keep an outage from harming others: save deliveries, and shed the load that it moves."""
-    for step in pause_steps(lost.messages, [component.label]):
-        yield replace(step, do=f"if it is down, {step.do}")
-    if lost.failed and not declares_failover(component):  # else its failover comes first
-        yield from (
-            RecoveryStep(f"if it is down, {advice}", command="", cost=NO_COST, undo=NOT_NEEDED, by=ON_CALL)
-            for advice in lost.containment
-        )
+def _containment_steps(lost: Impact) -> Iterator[RecoveryStep]:
+    """Yield the steps of `impact` that keep an outage from harming others, such as shedding the load that it moves."""
+    for advice in lost.containment:
+        yield RecoveryStep(f"if it is down, {advice}", command="", cost=NO_COST, undo=NOT_NEEDED, by=ON_CALL)
 
 
 def _redrive_steps(lost: Impact) -> Iterator[RecoveryStep]:
@@ -74,14 +69,6 @@ def _redrive_steps(lost: Impact) -> Iterator[RecoveryStep]:
         )
 
 
-def _cost_of_scaling(service: Component, current: int, count: int) -> str:
-    """Return the trade-off of scaling to `count`, with a warning if that doesn't relieve the busiest consumer."""
-    needed = (replicas_that_relieve(consume, current) or 0 for consume in getattr(service, "consumes", ()))
-    if (relief := max(needed, default=0)) > count:
-        return f"extra compute, and the busiest consumer keeps as many partitions until there are {relief} instances"
-    return "extra compute"
-
-
 def _scale_up_step(service: Component, commands: Commands, count: int, trade_offs: tuple[str, ...]) -> RecoveryStep:
     before = fewest(service)
     current = before.value if isinstance(before, Known) else 0
@@ -89,7 +76,7 @@ def _scale_up_step(service: Component, commands: Commands, count: int, trade_off
     step = RecoveryStep(
         do,
         command="",
-        cost="; ".join((_cost_of_scaling(service, current, count), *trade_offs)),
+        cost="; ".join(("extra compute", *trade_offs)),
         undo=f"scale back to {current} after the peak",
         by=ON_CALL,
     )

@@ -8,6 +8,8 @@ from enum import Enum
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.records import dataclass, replace
 
+DEFAULT_TARGET = 0.999
+"""The availability that sets the precision for a flow without an SLO."""
 _MAX_DECIMALS = 14
 
 
@@ -70,7 +72,7 @@ def round_interval(ends: tuple[float, float], target: float | None) -> RoundedAv
 def round_near_target(value: float, target: float | None) -> RoundedAvailability:
     """Round an availability to one digit more than the target, or more if needed to tell them apart."""
     most_precise = _rounded_percent(value)
-    target_percent = _rounded_percent(target or 0.999)
+    target_percent = _rounded_percent(target or DEFAULT_TARGET)
     # Use as few digits as possible, because the failure rates behind them are only assumed.
     fewest_digits = max(2, _count_decimals(target_percent) + 1)
     for digits in range(fewest_digits, _count_decimals(most_precise)):

@@ -10,6 +10,7 @@ from archlint.analysis.limits.forecasts import Forecast
 from archlint.manifest.field_paths import item_route, route_below, split_route
 from archlint.phrases import listed, listed_fields, listed_names, upper_first
 from archlint.plugin import show
+from archlint.queries.assumed_loads import assumes_line
 from archlint.queries.bottlenecks import CapacityLimit
 from archlint.queries.bottlenecks.capacity_limit import format_multiple
 from archlint.queries.headroom import FillingDisk, Headroom
@@ -73,7 +74,7 @@ def _headline(headroom: Headroom, options: RenderOptions) -> tuple[str, list[str
 
 def _short_verdict(headroom: Headroom) -> str:
     """Return the verdict in a few words, or "" if no limit is known."""
-    if headroom.stopped:
+    if any(_zone_outage_sentences(headroom)):
         return "A zone loss takes down part of the system"
     if headroom.exceeded_today or (headroom.other_limits and not headroom.limits):
         return "Over a limit"
@@ -87,7 +88,7 @@ def _short_verdict(headroom: Headroom) -> str:
 
 def _result_role(headroom: Headroom) -> str:
     """Return the verdict's colour role: that of the worst limit, or error if something fails at any load."""
-    if headroom.other_limits or headroom.stopped:
+    if headroom.other_limits or headroom.zone_outages:
         return "error"
     return next(filter(None, map(_limit_role, headroom.limits)), "strong")
 
@@ -101,21 +102,33 @@ def _limit_role(limit: CapacityLimit) -> str:
 
 def verdict_sentences(headroom: Headroom) -> Iterator[str]:
     """Yield what is already over its limit and the first bottleneck, or why that is unknown."""
-    if headroom.stopped:
-        yield f"Losing one zone takes down {listed_names(headroom.stopped, most=5)} at any load"
+    yield from _zone_outage_sentences(headroom)
     if headroom.exceeded_today:
         yield f"Over a limit: {listed(headroom.exceeded_today, most=3)}"
     if headroom.limits:
         yield _first_limit_text(headroom)
     elif not headroom.loaded:
         yield "Headroom is unknown because no load is declared. Set `peak` on each flow"
-    elif not headroom.is_complete:
+    elif not headroom.is_complete and not headroom.checked:
         yield "Headroom is unknown"
+    elif not headroom.is_complete:
+        yield f"No known bottleneck in {listed_names(headroom.checked, most=3)} at up to {headroom.to:g}x peak load"
     elif not headroom.other_limits:
         yield f"No declared resource is saturated at up to {headroom.to:g}x peak load"
     if headroom.exceeded_at_full_scale:
         yield upper_first(listed(headroom.exceeded_at_full_scale, most=3))
     yield from _lagging_consumers(headroom)
+
+
+def _zone_outage_sentences(headroom: Headroom) -> Iterator[str]:
+    """Yield what each zone's loss stops, unless the saturated rows already show why."""
+    saturated = {limit.component for limit in headroom.limits if limit.is_saturated}
+    zones_by_effect: dict[str, list[str]] = {}
+    for outage in headroom.zone_outages:
+        if not outage.overloaded or not saturated.issuperset(outage.overloaded):
+            zones_by_effect.setdefault(outage.effect, []).append(outage.zone)
+    for effect, zones in zones_by_effect.items():
+        yield f"Losing zone {listed_names(zones, 'or', most=3)} {effect}"
 
 
 def _lagging_consumers(headroom: Headroom) -> Iterator[str]:
@@ -178,7 +191,8 @@ def _rows(limits: Sequence[CapacityLimit], disks: Sequence[FillingDisk], headroo
             resource = f"{entry.component} {entry.resource_title}{_while_up(entry, headroom)}"
             max_load = Cell(full_at_text(entry), _limit_role(entry))
             reached = when_passed(entry) if has_dates else ""
-            rows.append((resource, max_load, usage_text(entry, percent_width), reached, how_to_raise(entry)))
+            usage = usage_text(entry, percent_width) + (" (assumed)" if entry.estimated else "")
+            rows.append((resource, max_load, usage, reached, how_to_raise(entry)))
     return rows
 
 
@@ -209,45 +223,23 @@ def _notes(headroom: Headroom, limits: Sequence[CapacityLimit]) -> Iterator[str]
         yield "Rows show usage after automatic failovers. For overloads until then, run `archlint impact --zone NAME`"
     if headroom.autoscaled:
         yield f"The capacity of {listed_names(headroom.autoscaled, most=4)} is counted at `replicas.max`"
-    yield from _differences_from_check(headroom, limits)
+    for name, used in headroom.near_limit.items():
+        yield (
+            f"'{name}' is at {_format_percent(used)} of its limit at peak, but its callers don't send enough "
+            f"to exceed it at up to {headroom.to:g}x peak load. Check it again before you scale them"
+        )
     yield from _bottlenecks_by_flow(headroom)
     if headroom.behind:
         yield MESSAGES_CAN_WAIT
     if headroom.partly_known:
         names = listed_names(headroom.partly_known, most=4)
         yield f"{names} may saturate earlier, because only part of the peak load is known"
-    yield from (f"Assumes {load}" for load in headroom.assumed_loads)
+    yield from assumes_line(headroom.assumed_loads)
     yield from assumption_notes(headroom.assumptions)
     if headroom.missing and not headroom.limits and not headroom.unknown:
         yield f"To check more limits, set {listed_fields(headroom.missing[:3])}"
-
-
-def _differences_from_check(headroom: Headroom, limits: Sequence[CapacityLimit]) -> Iterator[str]:
-    """Yield notes on the limits for which `check` warns earlier or advises more."""
-    for name, used in headroom.near_limit.items():
-        yield (
-            f"'{name}' is at {_format_percent(used)} of its limit at peak, but its callers don't send enough "
-            f"to exceed it at up to {headroom.to:g}x peak load. Check it again before you scale them"
-        )
-    if headroom.after and any(limit.enough for limit in limits):
-        yield from _margins_of_suggestions([limit for limit in limits if limit.enough])
-    elif any(limit.enough and limit.resource in ("capacity", "consumers") for limit in limits):
-        yield "Suggested values cover today's peak. `archlint check` may advise more, to survive a zone loss"
-    if any(open_limit.loaded and split_route(open_limit.field)[-1] == "hottest" for open_limit in headroom.open):
-        yield "`archlint check` may warn about a hot key at a lower share, before its partition is saturated"
-
-
-def _margins_of_suggestions(limits: Sequence[CapacityLimit]) -> Iterator[str]:
-    """Yield which suggested values come from a check, and which are the bare minimum."""
-    from_checks = dict.fromkeys(
-        f"'{limit.component}' {limit.resource_title}" for limit in limits if limit.is_sized_by_check
-    )
-    if from_checks:
-        resources = listed(list(from_checks), most=4)
-        yield f"For {resources}, the suggested value includes any margin that `archlint check` requires"
-    if not all(limit.is_sized_by_check for limit in limits):
-        subject = "Other suggested values" if from_checks else "Suggested values"
-        yield f"{subject} are the minimum, at up to 100% usage. `archlint check` may advise more, as a margin"
+    if any(limit.enough for limit in limits):
+        yield "For values to set, run `archlint check --format full`"
 
 
 def _bottlenecks_by_flow(headroom: Headroom) -> Iterator[str]:
@@ -328,10 +320,10 @@ def when_passed(limit: CapacityLimit) -> str:
 
 
 def how_to_raise(limit: CapacityLimit) -> str:
-    """Return the field that raises a limit in short form, with a sufficient value if one is known.
+    """Return the field that raises a limit in short form. A quota's field is preferred.
 
-    For example, `services.api.calls[db].pool.size` gives `pool.size: 40` in the row of 'api', and `api pool.size: 40`
-    in the row of 'db'. A quota's field is preferred, and gets no value.
+    For example, `services.api.calls[db].pool.size` gives `pool.size` in the row of 'api', and `api pool.size` in the
+    row of 'db'.
     """
     route = limit.quota or limit.field
     # Drop the section and the component's name, then whatever else the row already shows.
@@ -345,6 +337,4 @@ def how_to_raise(limit: CapacityLimit) -> str:
     # Shorten `calls[db].pool.size` to `pool.size`. A ceiling keeps its name.
     if not keys[0].startswith("ceilings"):
         field = field.removeprefix(f"{item_route(field)}.")
-    if component not in limit.component.split("/"):
-        field = f"{component} {field}"
-    return f"{field}: {limit.enough}" if limit.enough and not limit.quota else field
+    return field if component in limit.component.split("/") else f"{component} {field}"

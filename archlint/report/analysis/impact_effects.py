@@ -92,8 +92,8 @@ def _effects_outside_flows(impact: Impact, states: list[State]) -> Iterator[str]
     """Yield the effects on clients, jobs and messages that the `states` of the flows don't show."""
     if impact.clients and not states:
         yield f"makes requests from {listed_names((client.client for client in impact.clients), most=5)} fail"
-    if impact.failed and not states:
-        yield f"overloads {listed_names(dict.fromkeys(failed.component for failed in impact.failed), most=3)}"
+    if impact.key_failures and not states:
+        yield f"overloads {listed_names(dict.fromkeys(failed.component for failed in impact.key_failures), most=3)}"
     if impact.jobs:
         yield f"makes runs of {listed_names(impact.jobs, most=5)} fail"
     if impact.behind and "late" not in states:
@@ -155,7 +155,10 @@ def stage_time(stage: Stage) -> str:
 
 def stage_text(stage: Stage, impact: Impact) -> str:
     """Return a stage's events and the requests that fail from then on, or "" if the flows' statuses say as much."""
-    failing = [flow for flow in stage.flows if flow.state in FAILING]
+    # A stage only has the flows that change, so the others keep their earlier state.
+    so_far = impact.timeline[: impact.timeline.index(stage) + 1]
+    latest = {flow.flow: flow for earlier in so_far for flow in earlier.flows}
+    failing = [flow for flow in latest.values() if flow.state in FAILING]
     shares = [_failing_text(flow) for flow in failing]
     if stage.by != "now":
         events = f"{stage_time(stage)}, {listed(stage.events, most=5)}"

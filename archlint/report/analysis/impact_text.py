@@ -46,7 +46,7 @@ def impact_text(impact: Impact, options: RenderOptions = PLAIN, *, full: bool = 
 
     Unless `full`, it has only the key steps, and no more notes than the key ones and those that fit on the screen.
     """
-    is_hit = any(flow.state != "untouched" for flow in impact.flows)
+    is_hit = any(flow.state != "untouched" or flow.reason for flow in impact.flows)
     blocks = (
         paragraph(verdict(impact), options, _verdict_role(impact)),
         _flow_table(impact, options, full=full) if is_hit else (),
@@ -88,8 +88,13 @@ def _verdict_role(impact: Impact) -> str:
 def _flow_table(impact: Impact, options: RenderOptions, *, full: bool) -> list[str]:
     """Return a row for each flow. If there are many, a short report names those that are OK in one line."""
     is_long = not full and len(impact.flows) > _MAX_ROWS_WITH_OK
-    spared = [flow.flow for flow in impact.flows if is_long and flow.state == "untouched"]
-    flows = impact.flows[: len(impact.flows) - len(spared)]  # the worst come first
+    spared = []
+    flows = []
+    for flow in impact.flows:
+        if is_long and flow.state == "untouched" and not flow.reason:
+            spared.append(flow.flow)
+        else:
+            flows.append(flow)
     rows = [(flow.flow, _status(flow), flow.reason) for flow in shown(flows)]
     lines = table([Column("Flow"), Column("Status"), Column("Cause")], rows, options) + omitted_lines(flows, options)
     return lines + paragraph(f"OK: {listed(spared, most=5)}" if spared else "", options)
@@ -163,7 +168,7 @@ def _stage_causes(stage: Stage, impact: Impact) -> Iterator[str]:
 def _lasting_effects(impact: Impact, *, full: bool) -> Iterator[str]:
     """Yield the components that fail next, what keeps flows down, and the clients that see errors."""
     in_table = {flow.reason for flow in shown(impact.flows)}
-    for failed in impact.failed:
+    for failed in impact.failed if full else impact.key_failures:
         outcome = f"The failure cascades to '{failed.component}'"
         if failed.rejected < 1:
             requests = "the requests that use the pool" if failed.cause == "pool" else "requests"

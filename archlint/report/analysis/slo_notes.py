@@ -1,76 +1,60 @@
-"""The caveats and advice that follow a flow's SLO results."""
+"""The caveats that follow a flow's SLO results."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.peak_overloads import PeakOverload
+from archlint.analysis.uncounted_risks import Saturated
 from archlint.phrases import counted, listed, listed_fields, listed_names
 from archlint.plugin import show
 from archlint.queries.slo import FlowSloResult
-from archlint.report.analysis.availability import Bound, nines, round_near_target, round_up_availability
-from archlint.report.analysis.slo_results import (
-    has_unknown_parts,
-    is_uncertain_only_by_risks,
-    missing_recovery_times,
-)
+from archlint.report.analysis.availability import nines, round_near_target
+from archlint.report.analysis.slo_results import has_unknown_parts, missing_recovery_times, rounded_estimate
 from archlint.report.analysis.words import quoted
 
 
-def flow_notes(flow: FlowSloResult) -> Iterator[str]:
-    """Yield the notes that are specific to this flow, the most urgent first."""
-    if flow.saturated:
-        overload = flow.saturated[0]
-        load = show(overload.load, "/s")
-        capacity = show(overload.capacity, "/s")
-        if overload.has_other_load:
-            capacity += " alongside its other load"
-        reason = "" if exceeds(overload.load, overload.capacity) else ", so it has no room for any burst"
-        yield f"'{overload.component}' is overloaded: it receives {load} at peak and can serve {capacity}{reason}"
-    yield from map(_peak_overload_note, flow.peak_overloads[:3])
-    if flow.rests_on == "default failure rates":
-        yield (
-            "Availability is Uncertain rather than Missed, because the estimate misses the SLO narrowly, "
-            "and would meet it without the downtime from default failure rates"
-        )
-    for latency in flow.latencies:
-        if latency.timeout_note:
-            yield f"For the {latency.quantile} latency, {latency.timeout_note}"
+def main_caveat(flow: FlowSloResult) -> str:
+    """Return the most decisive caveat on the flow's results, or "" if it has none."""
+    return next(caveats(flow), "")
+
+
+def caveats(flow: FlowSloResult) -> Iterator[str]:
+    """Yield the caveats on the flow's results: known risks, what leaves a verdict open, and then lesser gaps."""
+    yield from map(_overload_note, flow.saturated[:1])
     yield from (f"Not in the estimate: {risk}" for risk in _uncounted_risks(flow))
-    yield from _improvement_notes(flow)
-    yield from _missing_data_notes(flow)
-    yield from _sla_notes(flow)
-    yield from _common_cause_notes(flow)
-
-
-def _peak_overload_note(overload: PeakOverload) -> str:
-    resource = "hot partition" if overload.is_hot_partition else "capacity"
-    peak = "the peak load that `archlint headroom` assumes" if overload.is_assumed else "peak"
-    note = f"'{overload.component}' is overloaded at {peak} ({resource} at {overload.used:.0%})"
-    return f"{note}. This delays the flow's background work, not its responses" if overload.is_in_background else note
-
-
-def general_advice(flow: FlowSloResult) -> Iterator[str]:
-    """Yield the advice that reads the same for every flow that needs it."""
     if flow.rests_on == "published SLAs":
+        yield from _sla_notes(flow)
         yield "Providers usually beat their SLA, so set the availability you measure (`measured.availability`)"
     elif flow.rests_on is not None:
-        yield "Default failure rates are rough, so set the availability you measure (`measured.availability`)"
-    elif flow.met and flow.uses_default_rates:
-        yield "To confirm a likely result, set `measured.availability` on the flow's entry point"
-    if has_unknown_parts(flow) and flow.expected[0]:
-        yield "The highest downtime assumes the worst for unset fields, so it can exceed what `archlint impact` lists"
-    latencies = () if flow.saturated else flow.latencies  # a saturated flow has no latency estimate
-    for latency in latencies:
-        if latency.default_over_target:
-            yield "To use your own cross-region round-trip times, set `topology.links`"
-        elif latency.met is not False and (latency.most is None or latency.is_sum_of_calls):
-            yield f"To check a flow's total latency, set `latency.{latency.quantile}` on its entry point"
-    if flow.met is False and flow.kept is not None and flow.kept[0] > 0.5:
-        yield "Availability is a long-term average, so a flow that is usually within budget can still miss its SLO"
+        yield "The estimate narrowly misses the SLO, but default failure rates are rough. Set `measured.availability`"
+    is_open = flow.met is None and flow.availability is not None
+    if is_open:
+        yield from _range_notes(flow)
+    yield from _latency_notes(flow)
     if flow.untried_losses and flow.met:
         yield "Not every failure was checked for overload. Use `archlint impact --down NAME` to check one"
+    if flow.too_few_requests:
+        names = listed_names(flow.too_few_requests, most=3)
+        yield f"{names} had no failures, but too few requests to measure availability, so this is an estimate"
+    if flow.met and flow.with_common_causes < (flow.availability or 0):
+        availability = round_near_target(flow.with_common_causes, flow.availability).text
+        yield f"If 1 in 10 failures hits all replicas at once, availability is {availability}, which misses the SLO"
+    if flow.rests_on != "published SLAs":
+        yield from _sla_notes(flow)
+    if not is_open:
+        yield from _range_notes(flow)
+    if fields := missing_recovery_times(flow):
+        yield f"To estimate how often outages happen, set the recovery time in {listed_fields(fields, most=6)}"
+
+
+def _overload_note(overload: Saturated) -> str:
+    load = show(overload.load, "/s")
+    capacity = show(overload.capacity, "/s")
+    if overload.has_other_load:
+        capacity += " alongside its other load"
+    reason = "" if exceeds(overload.load, overload.capacity) else ", so it has no room for any burst"
+    return f"'{overload.component}' is overloaded: it receives {load} at peak and can serve {capacity}{reason}"
 
 
 def _uncounted_risks(flow: FlowSloResult) -> Iterator[str]:
@@ -93,41 +77,29 @@ def _uncounted_risks(flow: FlowSloResult) -> Iterator[str]:
         yield risk
 
 
-def _improvement_notes(flow: FlowSloResult) -> Iterator[str]:
-    """Yield which single improvement would meet each target, or that none would."""
-    source = next((spender for spender in flow.spenders if spender.needs is not None), None)
-    if source is not None and source.needs is not None and source.works is not None:
-        # This isn't an instruction, because nobody can raise a provider's availability.
-        needs = ("at least " if flow.missing else "") + nines(round_up_availability(source.needs))
-        yield f"To meet the SLO, {source.quoted_name} needs {needs} availability (currently {nines(source.works)})"
-    elif flow.met is False:
-        yield "No single change meets the SLO. Improve several components, or lower the SLO"
+def _latency_notes(flow: FlowSloResult) -> Iterator[str]:
+    """Yield how to narrow each latency estimate. Without an estimate, its row already names the missing value."""
     for latency in flow.latencies:
-        for call in latency.spenders:
-            if call.needs is not None and not latency.default_over_target:
-                time = show(call.needs, "s")
-                yield f"To meet the {latency.quantile} SLO, {call.quoted_name} must respond within {time}"
+        is_partial = latency.is_sum_of_calls or (latency.most is None and (latency.least or latency.mean))
+        if latency.timeout_note:
+            yield f"For the {latency.quantile} latency, {latency.timeout_note}"
+        if latency.default_over_target:
+            yield "To use your own cross-region round-trip times, set `topology.links`"
+        elif is_partial and latency.met is not False:
+            yield f"To check the total latency, set `latency.{latency.quantile}` on the flow's entry point"
 
 
-def _missing_data_notes(flow: FlowSloResult) -> Iterator[str]:
-    """Yield a note for each gap in the input that makes the flow's estimate less precise."""
-    if flow.too_few_requests:
-        names = listed_names(flow.too_few_requests, most=3)
-        yield f"{names} had no failures, but too few requests to measure availability, so this is an estimate"
-    if has_unknown_parts(flow):
-        is_uncertain = flow.met is None and flow.availability is not None
-        fields_would_decide = is_uncertain and flow.rests_on is None and not is_uncertain_only_by_risks(flow)
-        purpose = "To find out whether the SLO is met" if fields_would_decide else "For a more precise estimate"
-        yield f"{purpose}, set {listed_fields(flow.missing, most=6)}"
-    if fields := missing_recovery_times(flow):
-        yield f"To estimate how often outages happen, set the recovery time in {listed_fields(fields, most=6)}"
+def _range_notes(flow: FlowSloResult) -> Iterator[str]:
+    """Yield how to narrow the availability range. Without a range, its row already names the missing values."""
+    if flow.cut:
+        yield f"Only the nearest components were analysed. Use `--of {flow.flow}` for the full analysis"
+    if has_unknown_parts(flow) and rounded_estimate(flow) is not None:
+        yield f"To narrow the estimate, set {listed_fields(flow.missing, most=6)}"
     if flow.overlapping and nines(flow.expected[0]) != nines(flow.expected[1]):
         yield (
             f"Several calls with a `share` depend on {quoted(flow.overlapping_labels[0])}. "
             "To narrow the estimate, list each call's flows with `in`"
         )
-    if flow.cut:
-        yield f"Only the nearest components were analysed. Use `--of {flow.flow}` for the full analysis"
 
 
 def _sla_notes(flow: FlowSloResult) -> Iterator[str]:
@@ -137,17 +109,3 @@ def _sla_notes(flow: FlowSloResult) -> Iterator[str]:
         yield f"No SLA covers {names} in a single zone, so the Multi-AZ SLA is used as an upper bound"
     if assumed := [f"'{name}' ({sla.assumes})" for name, sla in flow.slas if sla.covers and sla.assumes]:
         yield f"The SLA is assumed for {listed(assumed, most=3)}"
-
-
-def _common_cause_notes(flow: FlowSloResult) -> Iterator[str]:
-    """Yield the availability with correlated failures, if they change it."""
-    value = round_near_target(flow.with_common_causes, flow.availability)
-    _, best_expected = flow.expected
-    if value == round_near_target(best_expected, flow.availability):
-        return
-    if value.bound is Bound.OVER:  # it still rounds to 100%
-        return
-    target = flow.availability or 0
-    misses = ", which misses the SLO" if flow.met and flow.with_common_causes < target else ""
-    bound = " at best" if has_unknown_parts(flow) else ""
-    yield f"If 1 in 10 failures hits all replicas at once, availability is {value.text}{bound}{misses}"

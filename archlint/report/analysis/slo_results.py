@@ -2,14 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 
-from archlint.phrases import listed
+from archlint.analysis.formulas.thresholds import exceeds
+from archlint.phrases import listed, listed_fields
 from archlint.plugin import show
 from archlint.queries.latency import Latency
 from archlint.queries.slo import FlowSloResult
 from archlint.records import dataclass
-from archlint.report.analysis.availability import RoundedAvailability, chance_text, nines, round_interval
+from archlint.report.analysis.availability import (
+    DEFAULT_TARGET,
+    RoundedAvailability,
+    chance_text,
+    nines,
+    round_interval,
+    round_up_availability,
+)
 from archlint.report.analysis.table import Cell
 from archlint.report.analysis.words import rough_time
 from archlint.time_units import THIRTY_DAYS
@@ -33,12 +41,13 @@ SUMMARIES = {
 """For each verdict, the worst first: the predicate for one flow, and for several."""
 
 NO_FLOWS = "No flows are declared. Add one, such as `flows: {buy: {entry: NAME, slo: 99.9%}}`."
+UNKNOWN = "unknown"
 
 _MAX_NAMED = 3
 _NEGLIGIBLE_RANGE = 1e-6
 _WIDEST_CHANCE = 0.2
 _WIDEST_RATIO = 2.0
-"""The widest ranges that are shown: the difference between two chances, and the ratio of two outage rates."""
+"""The widest ranges that are shown: the difference between two chances, and the ratio of downtimes or outage rates."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,13 +67,16 @@ def worst_verdict(flow: FlowSloResult) -> Cell:
     return next((verdict for verdict in SUMMARIES if verdict in verdicts), NO_SLO)
 
 
-def other_misses(flow: FlowSloResult) -> Iterator[str]:
-    """Yield a phrase for overload, and for the targets other than availability that aren't known to be met."""
+def verdict_reason(flow: FlowSloResult) -> str:
+    """Return in a few words what decides the flow's worst verdict, or "" if its availability estimate does."""
     if flow.saturated:
-        yield "overloaded at peak"
-    for verdict, words in ((MISSED, "misses"), (UNCERTAIN, "may miss"), (LACKS_DATA, "needs data for")):
-        if names := [result.label.lower() for result in target_results(flow) if result.verdict == verdict]:
-            yield f"{words} {' and '.join(names)}"
+        return "overloaded at peak"
+    worst = worst_verdict(flow)
+    verb = {MISSED: "misses", UNCERTAIN: "may miss", LACKS_DATA: "needs data for"}.get(worst)
+    targets = [result.label.lower() for result in target_results(flow) if result.verdict == worst]
+    if verb and targets:
+        return f"{verb} {listed(targets)}"
+    return uncounted_risk(flow) if worst == UNCERTAIN else ""
 
 
 def has_unknown_parts(flow: FlowSloResult) -> bool:
@@ -72,56 +84,54 @@ def has_unknown_parts(flow: FlowSloResult) -> bool:
     return bool(flow.missing) and flow.expected[1] - flow.expected[0] > _NEGLIGIBLE_RANGE
 
 
-def uncounted_risks(flow: FlowSloResult) -> str:
-    """Return in a few words why requests may fail beyond the availability estimate, or "" if no reason is known."""
-    overloads_requests = any(not overload.is_in_background for overload in flow.peak_overloads)
+def uncounted_risk(flow: FlowSloResult) -> str:
+    """Return in a few words the main reason why requests may fail beyond the estimate, or "" if none is known."""
     risks = {
-        "overload at peak": flow.saturated or flow.throttled or overloads_requests,
+        "overload at peak": flow.saturated or flow.throttled,
         "weaker dependency SLOs": flow.promising_less,
         "hung instances": flow.hanging,
         "timeouts": flow.timing_out,
         "overload after a failure": flow.overloading,
     }
-    names = [name for name, found in risks.items() if found]
-    return listed(names) if names else ""
+    return next((name for name, found in risks.items() if found), "")
 
 
 def _lacks_availability_data(flow: FlowSloResult) -> bool:
     """Return whether missing values affect the availability, and no estimate or known risk suggests a miss."""
-    return has_unknown_parts(flow) and flow.rests_on is None and not uncounted_risks(flow)
+    return has_unknown_parts(flow) and flow.rests_on is None and not uncounted_risk(flow)
 
 
-def is_uncertain_only_by_risks(flow: FlowSloResult) -> bool:
-    """Return whether the estimate meets the SLO, and only a risk that it excludes keeps the verdict open."""
-    lowest_expected, _ = flow.expected
-    target = flow.availability
-    estimate_is_enough = target is not None and lowest_expected >= target
-    is_uncertain = flow.met is None
-    depends_on_rough_rates = flow.rests_on is not None
-    return is_uncertain and not depends_on_rough_rates and estimate_is_enough and bool(uncounted_risks(flow))
+def _informative_range(ends: tuple[float, float], target: float | None) -> tuple[float, float] | None:
+    """Return the part of an availability range that is worth showing, or None if it tells nothing.
+
+    A range is too wide if its worst downtime is far above both its best downtime and the error budget. Then only an
+    upper end that misses the target is kept, with a lower end of 0.
+    """
+    lowest, highest = ends
+    allowed = 1 - (target or DEFAULT_TARGET)
+    if not exceeds(1 - lowest, _WIDEST_RATIO * max(1 - highest, allowed)):
+        return ends
+    return (0.0, highest) if exceeds(1 - highest, allowed) else None
 
 
-def rounded_estimate(flow: FlowSloResult) -> RoundedAvailability:
-    return round_interval(flow.expected, flow.availability)
+def _rounded(ends: tuple[float, float], target: float | None) -> RoundedAvailability | None:
+    shown = _informative_range(ends, target)
+    return None if shown is None else round_interval(shown, target)
 
 
-def expected_text(flow: FlowSloResult) -> str:
-    return rounded_estimate(flow).text
+def rounded_estimate(flow: FlowSloResult) -> RoundedAvailability | None:
+    """Return the expected availability, or None if its range tells nothing."""
+    return _rounded(flow.expected, flow.availability)
 
 
-def _has_estimate(flow: FlowSloResult) -> bool:
-    """Return whether the availability range is narrower than 0% to 100%."""
-    return flow.expected[1] - flow.expected[0] < 1 - _NEGLIGIBLE_RANGE
+def unknown_text(missing: Sequence[str], most: int = 6) -> str:
+    """Return what replaces a range that tells nothing: the missing values, of which up to `most` are named."""
+    return f"{UNKNOWN} without {listed_fields(missing, most)}" if missing else UNKNOWN
 
 
 def rounded_at_slas(flow: FlowSloResult) -> RoundedAvailability | None:
     """Return the availability if providers only meet their published SLAs, or None unless it is below the estimate."""
     return _lower_range(flow.at_slas, flow.expected, flow.availability)
-
-
-def at_slas_text(flow: FlowSloResult) -> str:
-    at_slas = rounded_at_slas(flow)
-    return "" if at_slas is None else at_slas.text
 
 
 def _lower_range(
@@ -130,12 +140,8 @@ def _lower_range(
     """Return the range `ends` rounded, or None unless it is still below `expected` after rounding."""
     if ends is None or (ends[0] >= expected[0] and ends[1] >= expected[1]):
         return None
-    rounded = round_interval(ends, target)
-    return None if rounded == round_interval(expected, target) else rounded
-
-
-def _with_slas(estimate: str, at_slas: RoundedAvailability | None) -> str:
-    return estimate if at_slas is None else f"{estimate}, {at_slas.text} if providers only meet their SLAs"
+    rounded = _rounded(ends, target)
+    return None if rounded == _rounded(expected, target) else rounded
 
 
 def _verdict(met: bool | None, *, lacks_data: bool, is_estimate: bool = False) -> Cell:
@@ -147,37 +153,42 @@ def _verdict(met: bool | None, *, lacks_data: bool, is_estimate: bool = False) -
 def availability_result(flow: FlowSloResult) -> SloRow:
     verdict = _verdict(flow.met, lacks_data=_lacks_availability_data(flow), is_estimate=flow.uses_default_rates)
     basis = "expected"
-    if is_uncertain_only_by_risks(flow):
-        basis = f"excluding {uncounted_risks(flow)}"
+    if flow.met is None and (risk := uncounted_risk(flow)):
+        basis = f"excluding {risk}"
     elif verdict == LIKELY or flow.rests_on == "default failure rates":
         basis = "from default failure rates"
-    elif flow.met is None and has_unknown_parts(flow):
-        basis = "from incomplete data"
-    estimate = f"{expected_text(flow)} {basis}" if _has_estimate(flow) else "no estimate"
-    detail = _with_slas(estimate, rounded_at_slas(flow))
+    estimate = rounded_estimate(flow)
+    detail = unknown_text(flow.missing) if estimate is None else f"{estimate.text} {basis}"
     if flow.availability is None:
         return SloRow("Availability", detail, NO_SLO)
     return SloRow("Availability", f"{detail} (SLO {nines(flow.availability)})", verdict)
 
 
+def sla_result(flow: FlowSloResult) -> SloRow:
+    at_slas = rounded_at_slas(flow)
+    return SloRow("At provider SLAs", "" if at_slas is None else at_slas.text)
+
+
 def budget_result(flow: FlowSloResult) -> SloRow:
     """Return the expected and the allowed downtime in one SLO window."""
     window = flow.window or THIRTY_DAYS
-    lowest, highest = flow.expected
+    period = "month" if _is_month(window) else rough_time(window)
+    allowed = _allowed_downtime(flow)
+    limit = "" if allowed is None else f"{_minutes(allowed, precise=True)} allowed"
+    shown = _informative_range(flow.expected, flow.availability)
+    if shown is None:
+        return SloRow("Error budget", limit and f"{limit} per {period}")
+    lowest, highest = shown
     most = (1 - lowest) * window
     least = (1 - highest) * window
-    allowed = _allowed_downtime(flow)
     # Rounding must not make a narrow miss or pass look like a tie.
     precise = allowed is not None and _minutes(allowed) in (_minutes(least), _minutes(most))
     if lowest:
         expected = _format_range(_minutes(end, precise=precise) for end in (least, most))
     else:
         expected = f"at least {_minutes(least, precise=precise)}"
-    downtime = f"{expected} of downtime expected" if _has_estimate(flow) else "unknown downtime"
-    detail = f"{downtime} per {'month' if _is_month(window) else rough_time(window)}"
-    if allowed is not None:
-        detail += f", {_minutes(allowed, precise=True)} allowed"
-    return SloRow("Error budget", detail)
+    detail = f"{expected} of downtime expected per {period}"
+    return SloRow("Error budget", f"{detail}, {limit}" if limit else detail)
 
 
 def _allowed_downtime(flow: FlowSloResult) -> float | None:
@@ -210,8 +221,10 @@ def target_results(flow: FlowSloResult) -> Iterator[SloRow]:
         verdict = _verdict(latency.met, lacks_data=lacks_data, is_estimate=latency.is_sum_of_calls)
         yield SloRow(f"{latency.quantile} latency", _latency_text(latency, flow), verdict)
     if flow.full_answers is not None and flow.full is not None:
-        estimate = f"{round_interval(flow.full, flow.full_answers).text} expected"
-        detail = _with_slas(estimate, _lower_range(flow.full_at_slas, flow.full, flow.full_answers))
+        estimate = _rounded(flow.full, flow.full_answers)
+        detail = unknown_text(flow.full_missing) if estimate is None else f"{estimate.text} expected"
+        if at_slas := _lower_range(flow.full_at_slas, flow.full, flow.full_answers):
+            detail += f", {at_slas.text} at provider SLAs"
         verdict = _verdict(
             flow.full_met, lacks_data=_lacks_availability_data(flow), is_estimate=flow.full_uses_default_rates
         )
@@ -221,19 +234,15 @@ def target_results(flow: FlowSloResult) -> Iterator[SloRow]:
         yield SloRow("Completion", detail, _verdict(completion.met, lacks_data=completion.lacks_data))
 
 
-def _lacks_latencies(latency: Latency) -> bool:
-    """Return whether neither a lower nor an upper bound of the latency is known."""
-    return latency.most is None and not latency.least
-
-
 def _latency_text(latency: Latency, flow: FlowSloResult) -> str:
     target = f"(SLO {show(latency.target, 's')})"
-    if flow.saturated:
+    if flow.saturated and latency.met is None:
         return f"no estimate while '{flow.saturated[0].component}' is saturated {target}"
     if typical := latency.default_over_target:
         return f"cross-region round trips typically take {show(typical, 's')} {target}"
-    if _lacks_latencies(latency):
-        known = "no estimate" if latency.mean is None else f"the mean is at least {show(latency.mean, 's')}"
+    if latency.most is None and not latency.least:
+        unknown = f"{UNKNOWN} without `latency.{latency.quantile}` on the entry point"
+        known = unknown if latency.mean is None else f"the mean is at least {show(latency.mean, 's')}"
         return f"{known} {target}"
     if latency.most is None:
         expected = f"at least {show(latency.least, 's')}"
@@ -254,12 +263,31 @@ def _latency_text(latency: Latency, flow: FlowSloResult) -> str:
 def outage_results(flow: FlowSloResult) -> Iterator[SloRow]:
     """Yield how often the flow stays within its error budget, and its outages. The detail is empty if unknown."""
     yield SloRow("Within budget", _windows_text(flow))
-    yield SloRow("Outages", " to ".join(outage_cases(flow)))
+    yield SloRow("Outages", " to ".join(_outage_cases(flow)))
+
+
+def improvement_result(flow: FlowSloResult) -> SloRow:
+    return SloRow("To meet the SLO", "; ".join(_improvements(flow)))
+
+
+def _improvements(flow: FlowSloResult) -> Iterator[str]:
+    """Yield which single improvement would meet each target, or that none would."""
+    source = next((spender for spender in flow.spenders if spender.needs is not None), None)
+    if source is not None and source.needs is not None and source.works is not None:
+        # This isn't an instruction, because nobody can raise a provider's availability.
+        needs = ("at least " if flow.missing else "") + nines(round_up_availability(source.needs))
+        yield f"{source.quoted_name} needs {needs} availability (currently {nines(source.works)})"
+    elif flow.met is False:
+        yield "improve several components, or lower the SLO"
+    for latency in flow.latencies:
+        for call in latency.spenders:
+            if call.needs is not None and not latency.default_over_target:
+                yield f"{call.quoted_name} must respond within {show(call.needs, 's')} at {latency.quantile}"
 
 
 def windows_met_text(flow: FlowSloResult) -> str:
     """Return the share of windows in which the flow meets its target, or "" if it is unknown or too wide a range."""
-    if flow.kept is None or _is_chance_too_wide(flow):
+    if flow.kept is None or _is_chance_too_wide(flow) or rounded_estimate(flow) is None:
         return ""
     low, high = map(chance_text, flow.kept)
     lowest_availability, _ = flow.expected
@@ -286,22 +314,21 @@ def _is_outage_rate_too_wide(flow: FlowSloResult) -> bool:
 
 def missing_recovery_times(flow: FlowSloResult) -> list[str]:
     """Return the fields that would narrow the ranges that are too wide to show, the most effective first."""
-    if not _is_chance_too_wide(flow) and not _is_outage_rate_too_wide(flow):
+    is_too_wide = _is_chance_too_wide(flow) or _is_outage_rate_too_wide(flow)
+    if not is_too_wide or rounded_estimate(flow) is None:  # without an estimate, other values are needed first
         return []
     return list(dict.fromkeys(spender.repair_field for spender in flow.spenders if spender.repair_field))
 
 
 def _windows_text(flow: FlowSloResult) -> str:
     share = windows_met_text(flow)
-    if flow.window is None or not share:
+    if flow.window is None or not share or uncounted_risk(flow):
         return ""
     windows = "months" if _is_month(flow.window) else f"{rough_time(flow.window)} windows"
-    if uncounted_risks(flow):
-        return f"{share} of {windows}, excluding the risks below"
     return f"{share} of {windows}" + (", excluding provider incidents" if rounded_at_slas(flow) else "")
 
 
-def outage_cases(flow: FlowSloResult) -> list[str]:
+def _outage_cases(flow: FlowSloResult) -> list[str]:
     """Return the outage rate and average length. Without recovery times: few long outages, and many short ones."""
     allowed = _allowed_downtime(flow)
     fewest_per_year, most_per_year = flow.breaks

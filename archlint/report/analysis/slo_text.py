@@ -8,7 +8,7 @@ from archlint.phrases import listed, listed_names
 from archlint.queries.slo import FlowSloResult, Objectives
 from archlint.report import RenderOptions
 from archlint.report.analysis.layout import PLAIN, TRUNCATED_ROWS, assumption_notes, bullets, paragraph, screen, section
-from archlint.report.analysis.slo_notes import flow_notes, general_advice
+from archlint.report.analysis.slo_notes import caveats, main_caveat
 from archlint.report.analysis.slo_results import (
     LIKELY,
     MET,
@@ -16,63 +16,49 @@ from archlint.report.analysis.slo_results import (
     NO_FLOWS,
     NO_SLO,
     SUMMARIES,
-    UNCERTAIN,
     SloRow,
     availability_result,
     budget_result,
     downtime_sources,
-    is_uncertain_only_by_risks,
+    improvement_result,
     outage_results,
+    sla_result,
     target_results,
-    uncounted_risks,
     worst_verdict,
 )
-from archlint.report.analysis.table import Cell, Column, Row, table
+from archlint.report.analysis.table import Cell, Column, table
 
 _OVERLOADED = ("is overloaded at peak", "are overloaded at peak")
 
 
-def slo_text(objectives: Objectives, options: RenderOptions = PLAIN) -> str:
-    """Return the verdicts, the same table for each flow, and the notes that flows share."""
+def slo_text(objectives: Objectives, options: RenderOptions = PLAIN, *, every: bool = False) -> str:
+    """Return the verdicts, then each flow's results with its main caveat. With `every`, all caveats are shown."""
     if not objectives.flows:
         return screen(paragraph(NO_FLOWS, options))
     flows = objectives.flows[:TRUNCATED_ROWS]
     omitted = objectives.flows[TRUNCATED_ROWS:]
-    notes = [list(flow_notes(flow)) for flow in flows]
-    shared = [note for note in notes[0] if all(note in others for others in notes)]
     blocks = []
-    for flow, lines, own_notes in zip(flows, _flow_tables(flows, options), notes, strict=True):
-        blocks.append(section(flow.flow, lines, options))
-        blocks.append(bullets((note for note in own_notes if note not in shared), options))
+    for flow, lines in zip(flows, _flow_tables(flows, options), strict=True):
+        notes = caveats(flow) if every else [main_caveat(flow)]
+        blocks += [section(flow.flow, lines, options), bullets(notes, options)]
     if omitted:
         names = listed_names((flow.flow for flow in omitted), most=4)
         blocks.append(paragraph(f"Not shown: {names}. Use `--of {omitted[0].flow}` to see one flow.", options, "faint"))
-    advice = (text for flow in flows for text in general_advice(flow))
-    last_notes = bullets((*shared, *advice, *assumption_notes(objectives.assumptions)), options)
-    return screen(_summary_lines(objectives.flows, options), *blocks, section("Notes", last_notes, options))
+    assumed = bullets(assumption_notes(objectives.assumptions), options)
+    return screen(_summary_lines(objectives.flows, options), *blocks, section("Notes", assumed, options))
 
 
 def _summary_lines(flows: Sequence[FlowSloResult], options: RenderOptions) -> Iterator[str]:
     """Yield a line for each verdict with the flows that have it, the worst first."""
     verdicts = [(flow, worst_verdict(flow)) for flow in flows if not flow.saturated]
-    groups = [([f"'{flow.flow}'" for flow in flows if flow.saturated], _OVERLOADED, "", MISSED.role)]
+    groups = [([f"'{flow.flow}'" for flow in flows if flow.saturated], _OVERLOADED, MISSED.role)]
     for verdict, phrases in SUMMARIES.items():
-        names_by_cause: dict[str, list[str]] = {}
-        for flow in (flow for flow, worst in verdicts if worst == verdict):
-            names_by_cause.setdefault(_only_cause(flow), []).append(_name_with_targets(flow, verdict))
-        groups += ((names, phrases, cause, verdict.role) for cause, names in sorted(names_by_cause.items()))
-    for names, (singular, plural), cause, role in groups:
+        names = [_name_with_targets(flow, verdict) for flow, worst in verdicts if worst == verdict]
+        groups.append((names, phrases, verdict.role))
+    for names, (singular, plural), role in groups:
         if names:
             predicate = plural if len(names) > 1 else singular
-            yield from paragraph(f"{listed(names, most=6)} {predicate}{cause}.", options, role)
-
-
-def _only_cause(flow: FlowSloResult) -> str:
-    """Return a clause with the risks that alone put the flow's SLO in doubt, or "" if an estimate does too."""
-    doubts_other_targets = any(result.verdict in (MISSED, UNCERTAIN) for result in target_results(flow))
-    if doubts_other_targets or not is_uncertain_only_by_risks(flow):
-        return ""
-    return f" because of {uncounted_risks(flow)}"
+            yield from paragraph(f"{listed(names, most=6)} {predicate}.", options, role)
 
 
 def _name_with_targets(flow: FlowSloResult, verdict: Cell) -> str:
@@ -84,35 +70,25 @@ def _name_with_targets(flow: FlowSloResult, verdict: Cell) -> str:
 
 
 def _flow_tables(flows: Sequence[FlowSloResult], options: RenderOptions) -> Iterator[list[str]]:
-    """Yield a table for each flow. All have the same rows: those that at least one flow has a value for."""
-    targets = list(dict.fromkeys(result.label for flow in flows for result in target_results(flow)))
-    results_by_flow = [_results(flow, targets) for flow in flows]
-    labels_in_use = set()
-    verdict_width = 0
+    """Yield a table for each flow. Their columns line up."""
+    results_by_flow = list(map(_results, flows))
+    all_results = [result for results in results_by_flow for result in results]
+    label_width = max(len(result.label) for result in all_results)
+    verdict_width = max(len(result.verdict.text) for result in all_results if result.verdict)
+    columns = (Column(min_width=label_width), Column(min_width=verdict_width), Column())
     for results in results_by_flow:
-        for result in results:
-            if result.detail:
-                labels_in_use.add(result.label)
-            if result.verdict:
-                verdict_width = max(verdict_width, len(result.verdict.text))
-    columns = (Column(), Column(min_width=verdict_width), Column())
-    for results in results_by_flow:
-        rows = [_row(result) for result in results if result.label in labels_in_use]
-        yield table(columns, rows, options, "  ")
+        yield table(columns, [(result.label, result.verdict or "", result.detail) for result in results], options, "  ")
 
 
-def _results(flow: FlowSloResult, targets: Sequence[str]) -> list[SloRow]:
-    by_label = {result.label: result for result in target_results(flow)}
-    return [
+def _results(flow: FlowSloResult) -> list[SloRow]:
+    """Return the rows that have a value."""
+    results = (
         availability_result(flow),
+        sla_result(flow),
         budget_result(flow),
-        *(by_label.get(label, SloRow(label, "", NO_SLO)) for label in targets),
+        *target_results(flow),
+        improvement_result(flow),
         downtime_sources(flow),
         *outage_results(flow),
-    ]
-
-
-def _row(result: SloRow) -> Row:
-    if result.verdict is None:
-        return result.label, "", result.detail or Cell("no estimate", "faint")
-    return result.label, result.verdict, result.detail
+    )
+    return [result for result in results if result.detail]

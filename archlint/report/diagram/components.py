@@ -8,6 +8,7 @@ from archlint.phrases import counted
 from archlint.plugin import show
 from archlint.queries.graph import Graph, GraphNode
 from archlint.records import dataclass
+from archlint.report.diagram.legend import AT_MAX_REPLICAS
 from archlint.report.diagram.levels import Size
 from archlint.report.diagram.places import kind_and_place
 from archlint.report.diagram.shapes import FLAT, HEIGHT, lid_height, outline, sign, text_width
@@ -103,8 +104,14 @@ def _status_text(part: GraphNode, display: DisplayMode, usage_label: str = "") -
         return part.state or ""
     qualifier = " (assumed)" if part.assumed else ""
     if part.used is not None:
-        return f"{part.used:.0%}{usage_label}{qualifier}"
+        return usage_text(part, usage_label) + qualifier
     return show(part.rate, "/s") + qualifier if part.rate else "load n/a"
+
+
+def usage_text(part: GraphNode, label: str = "") -> str:
+    """Return a component's utilisation, such as "47% at max replicas"."""
+    replicas = f" {AT_MAX_REPLICAS}" if part.at_max_replicas else ""
+    return f"{part.used:.0%}{label}{replicas}"
 
 
 def _mark_width(count: int) -> float:

@@ -9,6 +9,7 @@ from typing import TypeAlias
 from archlint.phrases import counted
 from archlint.queries.graph import GraphNode, Line
 from archlint.records import dataclass
+from archlint.report.diagram.components import usage_text
 from archlint.report.diagram.levels import Size
 from archlint.report.diagram.lines import VERBS, styles_of
 from archlint.report.diagram.names import shorten_names
@@ -16,6 +17,7 @@ from archlint.report.diagram.places import kind_and_place
 from archlint.report.diagram.shapes import glyph, sign, text_width
 from archlint.report.diagram.tracks import Point
 from archlint.report.style import escape_html as escape
+from archlint.system.elements import given
 
 HEADER_HEIGHT, ROW_HEIGHT, PAD = 46.0, 18.0, 12.0
 ROWS_PER_COLUMN = 9
@@ -109,14 +111,14 @@ def _column_width(parts: Sequence[GraphNode]) -> float:
     return min(MAX_COLUMN_WIDTH, max(text_width(part.name, SMALL_FONT) for part in parts) + ICONS_WIDTH + 4)
 
 
-def _highest_utilisation(parts: Sequence[GraphNode]) -> float | None:
-    return max((part.used for part in parts if part.used is not None), default=None)
+def _busiest(parts: Sequence[GraphNode]) -> GraphNode | None:
+    return max((part for part in parts if part.used is not None), key=lambda part: given(part.used), default=None)
 
 
 def _summary_text(parts: Sequence[GraphNode]) -> str:
     """Return the number of members and their highest utilisation, such as `5 items, 80%`."""
-    fullest = _highest_utilisation(parts)
-    return counted(len(parts), "item") + ("" if fullest is None else f", {100 * fullest:.0f}%")
+    busiest = _busiest(parts)
+    return counted(len(parts), "item") + ("" if busiest is None else f", {usage_text(busiest)}")
 
 
 def member_labels(group_cards: Sequence[Card]) -> dict[str, str]:
@@ -130,14 +132,15 @@ def draw_group(card: Card, labels: Mapping[str, str], corner: Point, *, shows_fa
     """Return the SVG of one group, with its top left at `corner`."""
     width, height = card.size
     name = escape(card.name)
-    fullest = _highest_utilisation(card.parts)
+    busiest = _busiest(card.parts)
     elements = [
         f'<g transform="translate({corner[0]:.1f} {corner[1]:.1f})"><title>{name}</title>',
         f'<rect class="band" width="{width:.1f}" height="{height:.1f}"/>',
         f'<text class="head" data-group="{name}" x="{PAD:g}" y="24">{escape(card.title)}</text>',
         f'<text x="{width - PAD:.1f}" y="24" text-anchor="end">{_summary_text(card.parts)}</text>',
     ]
-    if fullest is not None and not shows_failure:
+    if busiest is not None and not shows_failure:
+        fullest = given(busiest.used)
         length = (width - 2 * PAD) * min(fullest, 1.0)
         elements.append(f'<path class="use{" over" if fullest > 1 else ""}" d="M{PAD:g} 34.5h{length:.1f}"/>')
     for place, part in enumerate(card.parts):

@@ -26,6 +26,7 @@ SHAPES = {
 }
 
 USAGE_MEANING = "peak usage of busiest resource, not datastore disk"
+AT_MAX_REPLICAS = "at max replicas"
 
 
 def legend(parts: Sequence[GraphNode], lines: Sequence[Line], width: float, *, grouped: bool) -> tuple[str, float]:
@@ -77,6 +78,8 @@ def _finding_and_load_entries(parts: Sequence[GraphNode]) -> Iterator[Entry]:
         yield '<path class="use" d="M0 5h16"/>', 16, USAGE_MEANING
     elif not any(part.rate for part in parts):
         yield "", -6, "No load is declared."  # -6 cancels the gap after a symbol
+    if any(part.at_max_replicas for part in parts):
+        yield "", -6, f"{AT_MAX_REPLICAS}: usage once autoscaled to maximum replicas"
     if any(part.assumed for part in parts):
         yield "", -6, "assumed: load or capacity is not declared"
 

@@ -122,7 +122,8 @@ def _label(part: GraphNode) -> str:
         return f"{part.name} ({part.state})"
     if part.used is None:
         return part.name
-    return f"{part.name} ({part.used:.0%}{', assumed' if part.assumed else ''})"
+    replicas = " at maximum replicas" if part.at_max_replicas else ""
+    return f"{part.name} ({part.used:.0%}{replicas}{', assumed' if part.assumed else ''})"
 
 
 def _mermaid_text(text: str) -> str:

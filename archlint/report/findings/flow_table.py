@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from archlint.records import dataclass, replace
 from archlint.report.analysis.availability import RoundedAvailability, nines
-from archlint.report.analysis.slo_results import rounded_at_slas, rounded_estimate, windows_met_text
+from archlint.report.analysis.slo_results import UNKNOWN, rounded_at_slas, rounded_estimate, windows_met_text
 
 if TYPE_CHECKING:
     from archlint.queries.bottlenecks import CapacityLimit
@@ -105,7 +105,7 @@ def _objective_cell(flow: FlowSummary) -> str:
 
 
 def _availability_cell(flow: FlowSummary) -> RoundedAvailability | str:
-    return _failure_text(flow) or rounded_estimate(flow.slo)
+    return _failure_text(flow) or rounded_estimate(flow.slo) or UNKNOWN
 
 
 def _at_slas_cell(flow: FlowSummary) -> RoundedAvailability | str:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Mapping
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.spending import Spender
@@ -10,11 +10,20 @@ from archlint.phrases import as_sentence, counted
 from archlint.plugin import show
 from archlint.queries.review import Review
 from archlint.queries.slo import FlowSloResult
-from archlint.report.analysis.slo_notes import flow_notes, general_advice
-from archlint.report.analysis.slo_results import availability_result, has_unknown_parts, outage_results, target_results
+from archlint.report.analysis.layout import assumption_notes
+from archlint.report.analysis.slo_notes import main_caveat
+from archlint.report.analysis.slo_results import (
+    SloRow,
+    availability_result,
+    has_unknown_parts,
+    improvement_result,
+    outage_results,
+    sla_result,
+    target_results,
+)
 from archlint.report.analysis.words import rough_time
 from archlint.report.html.markup import Html, join_html, tag
-from archlint.report.html.words import section, with_code
+from archlint.report.html.words import notes, section, with_code
 from archlint.time_units import THIRTY_DAYS, YEAR
 
 MAX_SOURCES = 8
@@ -33,27 +42,29 @@ def budgets(review: Review) -> Html | str:
         tag("summary", counted(len(flows) - EXPANDED_FLOWS, "more flow")),
         tag("div", parts[EXPANDED_FLOWS:], class_="two"),
     )
-    lead = "Each flow's expected downtime per 30 days by cause, compared with what its SLO allows."
     return section(
-        "budgets", "Error budgets", lead, tag("div", parts[:EXPANDED_FLOWS], class_="two"),
-        more if len(flows) > EXPANDED_FLOWS else "",
+        "budgets", "Error budgets", "", tag("div", parts[:EXPANDED_FLOWS], class_="two"),
+        more if len(flows) > EXPANDED_FLOWS else "", notes(assumption_notes(review.objectives.assumptions)),
     )  # fmt: skip
 
 
 def _flow_block(flow: FlowSloResult, owners: Mapping[str, str]) -> Html:
-    """Return a flow's name, its facts and its downtime chart."""
-    rows = (tag("li", with_code(text)) for text in _facts(flow))
+    """Return a flow's name and availability, its downtime chart, its other results and its main caveat."""
     chart = "" if flow.availability is None else _waterfall_chart(flow, owners)
-    return tag("div", tag("h3", flow.flow), tag("ul", rows, class_="plain facts"), chart)
+    others = _facts((sla_result(flow), *target_results(flow), improvement_result(flow), *outage_results(flow)))
+    caveat = main_caveat(flow)
+    note = caveat and tag("p", with_code(as_sentence(caveat)), class_="facts soft")
+    return tag("div", tag("h3", flow.flow), _facts([availability_result(flow)]), chart, others, note)
 
 
-def _facts(flow: FlowSloResult) -> Iterator[str]:
-    """Yield the results and notes of `archlint slo` that the chart doesn't show."""
-    for result in (availability_result(flow), *target_results(flow), *outage_results(flow)):
-        verdict = f" {result.verdict.text.lower()}" if result.verdict else ""
+def _facts(results: Iterable[SloRow]) -> Html | str:
+    """Return a list of the results that have a value, or "" if none has."""
+    items = []
+    for result in results:
+        verdict = (" ", tag("b", result.verdict.text.lower())) if result.verdict else ""
         if result.detail:
-            yield f"{result.label}{verdict}: {result.detail}."
-    yield from map(as_sentence, dict.fromkeys((*flow_notes(flow), *general_advice(flow))))
+            items.append(tag("li", result.label, verdict, with_code(f": {result.detail}.")))
+    return tag("ul", items, class_="plain facts") if items else ""
 
 
 def _waterfall_chart(flow: FlowSloResult, owners: Mapping[str, str]) -> Html:

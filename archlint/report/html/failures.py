@@ -13,6 +13,7 @@ from archlint.queries.ranking import RankedSet
 from archlint.queries.review import Outage, Review
 from archlint.report.analysis.impact_effects import effect, stage_text, status_text
 from archlint.report.analysis.ranking_text import SLA_NOTE, budget_text, downtime_text, sla_text, yearly_downtime_text
+from archlint.report.diagram.components import usage_text
 from archlint.report.diagram.svg import opened_groups, svg
 from archlint.report.html.markup import Html, tag
 from archlint.report.html.words import breakable, counts, section, table, with_code
@@ -32,7 +33,7 @@ def failures(review: Review) -> Html:
     return section(
         "failures",
         "Failure impact",
-        _count_text(review),
+        "",
         _picture_controls(review),
         tag(
             "div",
@@ -42,15 +43,6 @@ def failures(review: Review) -> Html:
         ),
         tag("details", tag("summary", _outages_title(review)), _outage_articles(review), class_="every"),
     )
-
-
-def _count_text(review: Review) -> str:
-    """Return why the picture has fewer components than `check` counts, or "" if it has all."""
-    count = review.report.summary.components
-    drawn = len(review.graph.parts)
-    if count <= drawn:
-        return ""
-    return f"The diagram shows {drawn:,} of {count:,} components, because topics are drawn as part of their broker."
 
 
 def _group_pictures(review: Review) -> Iterator[Html]:
@@ -79,7 +71,7 @@ def _worst_failures_table(review: Review) -> Html:
     has_slas = any(map(sla_text, single[:WORST]))
     rows = (_failure_cells(loss, has_slas=has_slas) for loss in single[:WORST])
     more = f" Run `archlint impact` for the other {len(single) - WORST}." if single[WORST:] else ""
-    order = f"Failures that take down a flow, ranked by error budget use as in the runbook.{more}"
+    order = f"Failures that take down a flow, ranked by error budget use.{more}"
     hint = tag("span", " Select a component or zone to see its blast radius.", class_="scripted")
     heads = ["Failure", _right_aligned_header("Downtime per year")]
     if has_slas:
@@ -148,7 +140,7 @@ def _course_terms(outage: Outage) -> Iterator[Html]:
     yield from _term("Timeline", [text for stage in impact.timeline if (text := stage_text(stage, impact))])
     yield from _term("Messages", deadlines[:MAX_ITEMS_PER_TERM])
     yield from _term("Note", impact.notes[:MAX_ITEMS_PER_TERM])
-    yield from _term("Cascading failures", [failed.reason for failed in impact.failed[:MAX_ITEMS_PER_TERM]])
+    yield from _term("Cascading failures", [failed.reason for failed in impact.key_failures[:MAX_ITEMS_PER_TERM]])
 
 
 def _response_terms(outage: Outage) -> Iterator[Html]:
@@ -197,7 +189,7 @@ def _branch(
     lines: Sequence[Line] = below.get(part.name, ()) if is_new and depth < MAX_DEPTH else ()
     rows = [_branch(parts[line.target], line.style, parts, below, seen, depth + 1) for line in lines]
     note = tag("i", f" {kind}") if kind not in ("call", "needs") else ""
-    used = "" if part.used is None else f"{100 * part.used:.0f}%"
+    used = "" if part.used is None else usage_text(part)
     if used and part.assumed:
         used += " (assumed)"
     name = tag("span", part.name, note, class_="what")

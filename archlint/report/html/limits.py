@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator
 
+from archlint.queries.assumed_loads import assumes_line
 from archlint.queries.bottlenecks import CapacityLimit
 from archlint.queries.headroom import MAX_MULTIPLE, FillingDisk
 from archlint.queries.review import Review
@@ -21,7 +22,7 @@ from archlint.report.analysis.headroom_text import (
 )
 from archlint.report.analysis.words import rough_share
 from archlint.report.html.markup import Html, tag
-from archlint.report.html.words import section, table, with_code
+from archlint.report.html.words import notes, section, table
 
 TICKS = (0.25, 0.5, 1, 2, 4, 8)
 MIN_MULTIPLE = 0.2
@@ -39,21 +40,15 @@ def limits(review: Review) -> Html | str:
         tuple(_limit_cells(limit) if isinstance(limit, CapacityLimit) else _disk_cells(limit))
         for limit in merge_by_date(bottlenecks[:SHOWN], disks)
     ]
-    hint = f"Run `archlint headroom` to see {len(bottlenecks) - SHOWN} more, up to {MAX_MULTIPLE:g}x peak load."
-    more = tag("p", with_code(hint), class_="note")
-    lead = (
-        "The multiple of peak load that saturates each resource. Dates are projected from the declared growth, if any."
-    )
-    notes = limit_notes(bottlenecks[:SHOWN])
-    notes += projection_notes((*bottlenecks[:SHOWN], *disks))
+    explanations = ["Each bar ends at the multiple of peak load that saturates the resource"]
+    explanations += limit_notes(bottlenecks[:SHOWN])
+    explanations += projection_notes((*bottlenecks[:SHOWN], *disks))
     if review.headroom.behind:
-        notes.append(MESSAGES_CAN_WAIT)
-    notes += (f"Assumes {load}" for load in review.headroom.assumed_loads[:SHOWN])
-    return section(
-        "headroom", "Headroom and bottlenecks", lead, table(heads, rows, "walls"),
-        (tag("p", with_code(f"{note}."), class_="note") for note in notes),
-        more if len(bottlenecks) > SHOWN else "",
-    )  # fmt: skip
+        explanations.append(MESSAGES_CAN_WAIT)
+    explanations += assumes_line(review.headroom.assumed_loads)
+    if omitted := len(bottlenecks[SHOWN:]):
+        explanations.append(f"Run `archlint headroom` to see {omitted} more, up to {MAX_MULTIPLE:g}x peak load")
+    return section("headroom", "Headroom and bottlenecks", "", table(heads, rows, "walls"), notes(explanations))
 
 
 def _axis_cell() -> Html:

@@ -15,9 +15,10 @@ from archlint.report.analysis.slo_results import (
     NO_FLOWS,
     NO_SLO,
     SUMMARIES,
-    at_slas_text,
-    expected_text,
-    other_misses,
+    rounded_at_slas,
+    rounded_estimate,
+    unknown_text,
+    verdict_reason,
     worst_verdict,
 )
 from archlint.report.html.markup import Html, tag
@@ -80,7 +81,7 @@ def _stopped_by_text(flow: FlowSloResult, losses: Mapping[str, list[str]], revie
 
 def _flow_cells(flow: FlowSloResult, stopped_by: str, headroom: Headroom) -> Iterator[Html]:
     verdict = worst_verdict(flow)
-    reason = ", ".join(other_misses(flow))
+    reason = verdict_reason(flow)
     yield tag("th", breakable(flow.flow), scope="row")
     yield tag(
         "td",
@@ -89,10 +90,17 @@ def _flow_cells(flow: FlowSloResult, stopped_by: str, headroom: Headroom) -> Ite
         class_="bad" if verdict == MISSED else None,
     )
     yield tag("td", "none" if flow.availability is None else nines(flow.availability), data_head="Target")
-    at_slas = at_slas_text(flow) and tag("small", f" ({at_slas_text(flow)} at provider SLAs)")
-    yield tag("td", expected_text(flow), at_slas, class_="bad" if flow.met is False else None, data_head="Expected")
+    yield _expected_cell(flow)
     yield tag("td", breakable(stopped_by), data_head="Single points of failure")
     yield _limit_cell(flow, headroom)
+
+
+def _expected_cell(flow: FlowSloResult) -> Html:
+    estimate = rounded_estimate(flow)
+    expected = with_code(unknown_text(flow.missing, most=2)) if estimate is None else estimate.text
+    at_slas = rounded_at_slas(flow)
+    sla_note = "" if at_slas is None else tag("small", f" ({at_slas.text} at provider SLAs)")
+    return tag("td", expected, sla_note, class_="bad" if flow.met is False else None, data_head="Expected")
 
 
 def _limit_cell(flow: FlowSloResult, headroom: Headroom) -> Html:

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from archlint.engine import exit_codes
-from archlint.engine.findings.priority import by_urgency
+from archlint.engine.findings.priority import by_urgency, exceeds_a_limit
 from archlint.engine.findings.results import ReportedFinding
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.phrases import counted, listed_names
@@ -133,7 +133,7 @@ def _fix_first_list(review: Review) -> Iterator[Html]:
     risks = [finding for finding in findings if finding.severity > INFO]
     if not risks:
         yield tag("p", "No errors or warnings.", class_="soft")
-    top_findings = worst_of_each_check(risks or findings)[:FIRST]
+    top_findings = _most_urgent(review, risks or findings)
     about_worst_failure = _finding_of_worst_loss(review, [*top_findings, *sorted(findings, key=by_urgency)])
     if about_worst_failure is not None and about_worst_failure not in top_findings:
         top_findings.append(about_worst_failure)
@@ -150,16 +150,33 @@ def _fix_first_list(review: Review) -> Iterator[Html]:
             yield tag("p", _unreported_loss_text(worst), class_="soft")
 
 
+def _most_urgent(review: Review, findings: Sequence[ReportedFinding]) -> list[ReportedFinding]:
+    """Return the worst finding of a few checks, starting with those on a lost flow or a saturated resource."""
+    fatal_losses = review.ranking.single_ranks
+    limits = review.headroom.limits_by_component(review.names)
+
+    def is_urgent(finding: ReportedFinding) -> bool:
+        saturated = [limit.code for limit in limits.get(review.part_of(finding), ()) if limit.is_saturated]
+        is_on_saturation = finding.code in saturated or (bool(saturated) and exceeds_a_limit(finding))
+        return is_on_saturation or any(lost in fatal_losses for lost in _losses(finding))
+
+    urgent = worst_of_each_check(filter(is_urgent, findings))
+    codes = {finding.code for finding in urgent}
+    others = worst_of_each_check(finding for finding in findings if finding.code not in codes)
+    return [*urgent, *others][:FIRST]
+
+
+def _losses(finding: ReportedFinding) -> list[str]:
+    """Return the labels of the components and failure domains whose outage the finding or its repeats are about."""
+    return [lost for named in (finding, *finding.repeats) for lost in named.lost]
+
+
 def _finding_of_worst_loss(review: Review, findings: list[ReportedFinding]) -> ReportedFinding | None:
     """Return the first of the findings that is about the worst loss, or None."""
     if review.worst_loss is None:
         return None
     _, outage = review.worst_loss
-    name = outage.name
-    for finding in findings:
-        if any(name in named.lost for named in (finding, *finding.repeats)):
-            return finding
-    return None
+    return next((finding for finding in findings if outage.name in _losses(finding)), None)
 
 
 def _unreported_loss_text(loss: RankedSet) -> str:

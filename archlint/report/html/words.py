@@ -66,6 +66,11 @@ def table(heads: Iterable[Inside], rows: Iterable[Iterable[Html]], class_: str) 
     return tag("table", tag("thead", tag("tr", cells)), body, class_=class_)
 
 
+def notes(clauses: Iterable[str]) -> Html:
+    """Return each clause as a note, to follow a chart or table."""
+    return join_html(tag("p", with_code(f"{clause}."), class_="note") for clause in clauses)
+
+
 def section(name: str, title: str, lead: Inside, *inside: Inside) -> Html:
     """Return a section with a title and a lead. The menu links to its id, `name`."""
     head = tag("header", tag("h2", title), tag("p", lead) if lead else "")

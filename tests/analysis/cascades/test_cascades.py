@@ -170,6 +170,7 @@ class Simulator:
     def loads(self, *, healthy: bool, shed: dict[str, float] | None = None) -> dict[str, float]:
         """Requests a second at each service: callers come first. `shed` has the shares rejected in this round."""
         refused = self.refused | (shed or {})
+        self.standing_in = set[str]()
         found = dict.fromkeys(self.services, 0.0)
         for flow in self.flows.values():
             found[flow["entry"]] += float(flow["peak"].removesuffix("/s"))
@@ -196,6 +197,8 @@ class Simulator:
                     asked.append(one["to"])
                     if not self.dead(one["to"]):
                         found[one["to"]] += made * left
+                        if one["to"] not in targets:
+                            self.standing_in.add(one["to"])
         return found
 
     def times(self, name: str) -> list[tuple[float, float]]:
@@ -230,7 +233,9 @@ class Simulator:
                     continue
                 rate = float(each["per_replica"].removesuffix("/s"))
                 limit = rate * self.left(name)
-                if now[name] > limit * max(1, before[name] / rate / spec["replicas"]) * (1 + 1e-9):
+                # An overload that was there before is no excuse for failing requests that only now arrive.
+                excused = 1 if name in self.standing_in else max(1, before[name] / rate / spec["replicas"])
+                if now[name] > limit * excused * (1 + 1e-9):
                     share = 1 - limit / now[name] if "load_shedding" in spec else 1.0
                     if share > self.refused.get(name, 0.0) + 1e-6:
                         more[name] = share

@@ -1,4 +1,4 @@
-"""Only `analysis/usage` computes what survives a loss and what a consumer group handles."""
+"""Only `analysis/usage` computes what survives a loss, and no query chooses its own load or moment of an outage."""
 
 import ast
 from pathlib import Path
@@ -8,6 +8,18 @@ import pytest
 ROOT = Path(__file__).resolve().parents[3]
 OWNERS = (ROOT / "archlint/analysis/usage", ROOT / "archlint/compat")
 GUARDED = {"group_of", "group_without", "share_of_busiest", "rate_with_hot_key", "fullest_zone", "lost_instances"}
+SCENARIO = {"with_defaults", "assumed_load", "cascade"}
+MAY_CHOOSE_A_SCENARIO = {
+    "bottlenecks/sweep.py": {"with_defaults"},  # the same load, on a copy of the systems whose rates can grow
+    "bottlenecks/not_compared.py": {"assumed_load"},  # a threshold needs a number, even for a partly known load
+    "bottlenecks/of_moved_load.py": {"cascade"},  # the load that a zone moves, at each multiple
+    # The others ask what would happen otherwise: without overloads, or after a step of advice.
+    "concurrency_advice.py": {"cascade"},
+    "impact_flows.py": {"cascade"},
+    "impact_notes.py": {"cascade"},
+    "incident_response.py": {"cascade"},
+    "recovery/outage.py": {"cascade"},
+}
 
 
 def guarded_names_in(source):
@@ -42,3 +54,19 @@ def test_no_other_module_repeats_the_arithmetic():
     suspects = {file: source for file, source in sources.items() if any(name in source for name in GUARDED)}
     assert suspects
     assert {file: names for file, source in suspects.items() if (names := guarded_names_in(source))} == {}
+
+
+def imported_functions(source):
+    """Return the names that the source imports from a module."""
+    imports = (node for node in ast.walk(ast.parse(source)) if isinstance(node, ast.ImportFrom))
+    return {alias.name for node in imports for alias in node.names}
+
+
+def test_queries_take_their_load_and_moments_from_the_analyses():
+    queries = ROOT / "archlint/queries"
+    chosen = {
+        file.relative_to(queries).as_posix(): names
+        for file in queries.rglob("*.py")
+        if (names := imported_functions(file.read_text("utf-8")) & SCENARIO)
+    }
+    assert chosen == MAY_CHOOSE_A_SCENARIO

@@ -150,10 +150,11 @@ def test_the_budget_and_a_partition_are_walls():
     assert asked.walls() == pytest.approx({"partition rate": 2.5, "budget": 3000 / cost}, 3e-3)
 
 
-def test_the_cache_of_a_second_flow_must_not_be_restarted():
-    rest = "datastores: {db: {}}\ncaches: {c: {backed_by: db, hit_ratio: 98%}}\n" + TWO
-    asked = Asked("web: {calls: [x, {to: c, in: [look], access: read}]}, x: {}", rest=rest)
-    assert asked.without("x").leave == ("'c' (reads on 'db' would rise from 2/s to 100/s)",)
+def test_a_cache_must_not_be_restarted_if_the_outage_involves_its_store():
+    rest = "datastores: {db: {nodes: 3, zones: [a, b, c]}}\ncaches: {c: {backed_by: db, hit_ratio: 98%}}\n" + TWO
+    asked = Asked("web: {calls: [x, {to: c, in: [look], access: read}]}, x: {zones: [a]}", rest=rest)
+    assert asked.without("x").leave == ()
+    assert asked.without_a_zone().leave == ("'c' (reads on 'db' would rise from 2/s to 100/s)",)
 
 
 def test_reads_move_to_the_nodes_that_are_left():
@@ -250,12 +251,12 @@ def test_a_flow_is_followed_over_several_ways():
     assert (failed.component, failed.demand, failed.capacity) == ("api", 200, 140)
 
 
-def test_a_load_that_is_not_known_is_a_question():
+def test_a_load_that_is_not_known_is_assumed_and_named():
     """Half of the requests go to mid: those of `buy`, those of `look`, or some of each."""
     asked = Asked("web: {calls: [{to: mid, share: 50%}]}, mid: {calls: [{to: api, in: [buy]}]}", API, rest=TWO)
     assert asked.without_a_zone().notes == (
+        "Assumes traffic from 'web' to 'mid' is split proportionally across flows",
         "To see what survives, set `services.web.zones` and `services.mid.zones`",
-        "To see whether the remaining capacity is enough, set `services.api.load.peak`",
     )
 
 

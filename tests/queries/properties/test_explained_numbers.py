@@ -34,9 +34,9 @@ def test_the_error_budget_lasts_as_long_everywhere(run):
 
 
 def test_a_latency_bound_names_its_timeout_and_the_field_that_replaces_it(run):
-    for text in (run("slo"), run("check", "--format=full", "--select=LAW063")):
+    for text in (run("slo", "--of=buy"), run("check", "--format=full", "--select=LAW063")):
         assert re.search(r"8\.02s.*'orders'.*`latency.p999`.* 8s .*'checkout'", text)
-    declared = run("slo", manifest=GROCER.replace("p99: 30ms", "p99: 30ms, p999: 60ms"))
+    declared = run("slo", "--of=buy", manifest=GROCER.replace("p99: 30ms", "p99: 30ms, p999: 60ms"))
     assert "1.5s to 1.7s" in declared  # 20ms + 3 x 60ms + 1.5s
     assert "p999" not in declared
 
@@ -58,14 +58,15 @@ def test_an_instance_with_a_spare_is_not_ranked(run, change):
 
 
 def test_only_a_narrow_miss_says_why_it_is_uncertain(run):
-    assert "rather than Missed" in run("slo", "--of=buy")
+    assert "narrowly misses" in run("slo", "--of=buy")
     clear_miss = run("slo", "--of=buy", manifest=GROCER.replace("sla: 99.95%", "sla: 99%"))
     assert "Availability Missed" in clear_miss
-    assert "rather than Missed" not in clear_miss
+    assert "narrowly misses" not in clear_miss
 
 
 def test_an_event_keeps_its_time_beside_a_slower_one(run):
-    alone, merged = (json.loads(run("impact", f"--zone={zone}", "--format=json"))["timeline"][1] for zone in "cb")
+    options = ("--set=services.api.replicas=12", "--format=json")
+    alone, merged = (json.loads(run("impact", f"--zone={zone}", *options))["timeline"][1] for zone in "cb")
     assert (alone["after"], merged["after"]) == (65, 90)
     assert f"{alone['events'][0]} (at 65s)" in merged["events"]
 
@@ -113,11 +114,10 @@ def test_a_rate_limit_admits_its_own_rate(run, edge, web, peak, saturated):
 @pytest.mark.parametrize("share", ["", ", share: 100%"])
 @pytest.mark.parametrize("flow", ["telemetry", "dashboard", "audit"])
 def test_slo_names_the_overloads_that_cost_marks(run, flow, share):
-    """The busiest writer gets 2k/s x (12% + 88% / 6), which is 107% of 500/s."""
     text = run("slo", f"--of={flow}", manifest=COLDCHAIN.replace(", share: 100%", share))
-    assert "'series' is overloaded" in text
-    assert ("headroom` assumes" in text) == (not share)
-    assert ("background" in text) == ("107%" in text) == (flow == "telemetry")
+    assert "'series'" in text
+    assert ("'series' is overloaded" in text) == (flow != "telemetry")
+    assert text.count("Assumes 'ingest' publishes 1 message per request") == (not share)
 
 
 def test_slo_and_cost_name_no_overload_below_capacity(run):
@@ -175,13 +175,6 @@ def test_an_overload_says_whether_it_includes_retries(run):
     assert "excludes the retries" not in cache
     assert "including retries" not in zone
     assert "on 'auth' excludes the retries" in zone
-
-
-def test_slo_says_why_its_downtime_exceeds_that_of_impact(run):
-    complete = COLDCHAIN.replace("partitions: 12", "partitions: 12, replication_factor: 3")
-    complete = complete.replace("failover: {", "failover: {scope: zone, ")
-    assert "worst for unset fields" in run("slo", "--of=telemetry", manifest=COLDCHAIN)
-    assert "worst for unset fields" not in run("slo", "--of=telemetry", manifest=complete)
 
 
 @pytest.mark.tier("ci", one_in=2)

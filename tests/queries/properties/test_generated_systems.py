@@ -14,6 +14,7 @@ import pytest
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.cascade import Loss
+from archlint.cli.main import main
 from archlint.engine.registration import load_registry
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
@@ -23,6 +24,7 @@ from archlint.queries.slo import objectives
 from archlint.system.elements import Component
 from archlint.system.workspace import link
 from archlint.testing import lint
+from tests.support.tight_systems import OPTIONAL, ZONES, tight_system
 
 pytestmark = pytest.mark.tier("ci")
 
@@ -295,3 +297,115 @@ def test_equal_facts_give_equal_findings(respell: Callable[[Manifest], None]) ->
             assert verdicts(manifest) == usual_verdicts(seed), seed
             changed += 1
     assert changed > 5
+
+
+TIGHT_SEEDS = range(12)
+ZONE_LOSSES = [f"--zone={zone}" for zone in ZONES]
+WRITTEN_OUT = ("--set=services.cart.publishes[q/orders].share=100%", "--set=services.worker.calls[db].share=100%")
+PROSE = ("notes", "assumptions", "assumed_loads", "estimated", "not_compared", "open", "missing")
+"""The keys that say what is assumed or missing."""
+
+
+@pytest.fixture
+def run(tmp_path, capsys):
+    """Return a function that runs a command on a tight system, and returns its JSON with the exit code."""
+
+    def result_of(seed: int, command: str, *options: str) -> dict[str, Any]:
+        path = tmp_path / "archlint.yaml"
+        path.write_text(json.dumps(tight_system(seed)))
+        code = main([command, str(path), "--isolated", "--today=2027-01-01", "--format=json", *options])
+        return json.loads(capsys.readouterr().out) | {"exit": code}
+
+    return result_of
+
+
+def without_prose(value: Any) -> Any:
+    if isinstance(value, dict):
+        return {key: without_prose(item) for key, item in value.items() if key not in PROSE}
+    return list(map(without_prose, value)) if isinstance(value, list) else value
+
+
+def failing_flows(result: dict[str, Any]) -> list[dict[str, Any]]:
+    return [flow for flow in result["flows"] if flow["state"] in ("down", "partly down")]
+
+
+@pytest.mark.parametrize(
+    "query",
+    [
+        ("impact",),
+        ("impact", "--down=hot"),
+        ("impact", "--down=worker:2"),
+        ("impact", "--zone=a"),
+        ("impact", "--slow=db"),
+        ("headroom", "--after=zone-loss"),
+        ("slo",),
+    ],
+    ids=" ".join,
+)
+def test_writing_out_an_assumed_rate_changes_no_state_or_number(run, query) -> None:
+    for seed in TIGHT_SEEDS:
+        assert without_prose(run(seed, *query)) == without_prose(run(seed, *query, *WRITTEN_OUT)), seed
+
+
+def test_the_zone_gate_fails_if_impact_takes_down_a_flow_and_otherwise_nothing_is_stopped(run) -> None:
+    verdicts = set()
+    for seed in TIGHT_SEEDS:
+        for level in ("--fail-on=error", "--fail-on=warning"):
+            zones = [run(seed, "impact", zone, level) for zone in ZONE_LOSSES]
+            gate = run(seed, "headroom", "--after=zone-loss", level)
+            with_failures = [zone for zone in zones if failing_flows(zone)]
+            assert gate["exit"] >= max((zone["exit"] for zone in with_failures), default=0), seed
+            assert set(gate["stopped"]) == {cause["component"] for zone in zones for cause in zone["causes"]}, seed
+            verdicts.add((bool(with_failures), bool(gate["stopped"])))
+    assert verdicts == {(True, True), (True, False), (False, False)}
+
+
+def worst_shares(result: dict[str, Any]) -> dict[str, float]:
+    """Return each flow's highest failing share at any moment of the outage."""
+    shares: dict[str, float] = {}
+    for flow in (*result["flows"], *(flow for stage in result["timeline"] for flow in stage["flows"])):
+        shares[flow["flow"]] = max(flow["at_most"], shares.get(flow["flow"], 0.0))
+    return shares
+
+
+@pytest.mark.parametrize("loss", ["--slow=front:1", "--down=front:2", "--zone=a"])
+def test_filling_in_an_autoscaling_target_never_exceeds_a_bound(run, loss) -> None:
+    compared = 0
+    for seed in TIGHT_SEEDS:
+        front = tight_system(seed)["services"]["front"]
+        if isinstance(front["replicas"], int) or "autoscaling" in front:
+            continue
+        bounds = worst_shares(run(seed, "impact", loss))
+        for target in ("20%", "45%", "70%", "100%"):
+            filled_in = worst_shares(run(seed, "impact", loss, f"--set=services.front.autoscaling.target={target}"))
+            assert all(share <= bounds[flow] + 1e-9 for flow, share in filled_in.items()), (seed, target)
+        compared += 1
+    assert compared >= 3
+
+
+def test_a_component_that_no_flow_needs_is_never_a_cause(run) -> None:
+    overloaded = set()
+    for seed in TIGHT_SEEDS:
+        blamed = {flow["by_load_on"] for loss in run(seed, "impact")["sets"] for flow in loss["flows"]}
+        for loss in ("--down=db", *ZONE_LOSSES):
+            result = run(seed, "impact", loss)
+            blamed.update(cause["component"] for cause in result["causes"])
+            blamed.update(flow["path"][-1] for flow in failing_flows(result))
+            overloaded.update(failed["component"] for failed in result["failed"])
+        assert blamed.isdisjoint(OPTIONAL), seed
+    assert "hints" in overloaded
+
+
+def test_the_suggested_capacities_end_the_overloads_that_impact_shows(run) -> None:
+    codes = set()
+    for seed in TIGHT_SEEDS:
+        options = ["--set=datastores.db.failover.automatic=true"]
+        for finding in run(seed, "check", "--select=PRM112,LAW125,LAW027", *options)["findings"]:
+            more_capacity = finding["fixes"][-1 if finding["code"] == "PRM112" else 0]
+            options += [f"--set={edit['path']}={edit['value']}" for edit in more_capacity["edits"]]
+            codes.add(finding["code"])
+        for loss in ("--down=hot", *ZONE_LOSSES):
+            # With the rates written out, `impact` can't overlook any load.
+            result = run(seed, "impact", loss, *options, *WRITTEN_OUT)
+            assert (result["failed"], result["behind"]) == ([], []), (seed, loss)
+    assert codes == {"PRM112", "LAW125", "LAW027"}

@@ -62,7 +62,7 @@ def test_the_downtime_names_a_component_once(answer):
 def test_a_verdict_that_is_not_known_says_what_to_state_and_counts_no_months(answer):
     text = answer("slo", call=CHARGE)
     assert "Availability Uncertain" in text
-    assert "To find out whether the SLO is met, set `datastores.db.failover.scope`, `externals.cards" in text
+    assert "unknown without `datastores.db.failover.scope`, `externals.cards" in text
     assert "of months" not in text
 
 
@@ -117,8 +117,8 @@ def test_a_figure_above_the_target_says_why_the_verdict_is_open(screen, peak, is
     # 99% would hold even if each lost zone were an outage.
     text = " ".join(screen("slo", web_at(peak).replace("slo: 99%", "slo: 99.9%")).split())
     assert ("Uncertain" in text, "excluding overload after a failure (SLO 99.9%)" in text) == (is_in_doubt, is_in_doubt)
-    assert text.startswith("'buy' may miss its SLO because of overload after a failure.") == is_in_doubt
-    assert "To find out" not in text
+    assert text.startswith("'buy' may miss its SLO.") == is_in_doubt
+    assert ("losing zone 'a' overloads 'web'" in text) == is_in_doubt
 
 
 def test_a_verdict_on_claims_gives_one_reason_once(screen):

@@ -1,6 +1,7 @@
 """Load and usage agree between `check`, `headroom`, `graph`, `impact` and the runbook."""
 
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -171,18 +172,19 @@ def test_impact_and_headroom_agree_on_the_remaining_consumers(ask, share):
     impact = ask(grocer(share=share), "impact", "--down=fulfil:1")
     (flow,) = impact["flows"]
     assert flow["state"] == "late"
-    assert any("publishes[bus/placed].share" in note for note in impact["notes"]) == (not share)
+    assert any(note.startswith("Assumes") and "bus/placed" in note for note in impact["notes"]) == (not share)
     for text in (flow["reason"], ask(grocer(share=share), "headroom", "--after=zone-loss", form="text")):
         assert "182% of" in text  # 80 / 44
         assert "(145%" in text  # 64 / 44
     assert ask(grocer(44, share), "impact", "--down=fulfil:1")["flows"][0]["state"] == "untouched"
 
 
-def test_check_and_headroom_name_their_margins(ask):
+def test_only_check_advises_a_size(ask):
     check = ask(grocer(), "check", "--select=LAW027", form="full")
     room = ask(grocer(), "headroom", "--after=zone-loss", form="text")
     assert all(part in check for part in ("64/s sustained", "6 replicas", "80%"))
-    assert all(part in room for part in ("instances: 5", "100% usage"))
+    assert "instances: " not in room
+    assert row(ask(grocer(), "headroom", "--after=zone-loss"), "fulfil", "consumers")["enough"] == "5"
 
 
 def test_headroom_marks_the_limits_of_a_component_that_goes_down(ask):
@@ -256,17 +258,6 @@ def test_a_store_takes_the_reads_of_a_cache_in_a_lost_zone(ask, placement, peak,
 def test_moved_load_without_a_capacity_is_listed_as_not_checked(ask):
     room = ask(cached(store=""), "headroom", "--after=zone-loss")
     assert any("1.6k/s" in text and "'db'" in text for text in room["not_compared"])
-
-
-def test_a_value_with_a_margin_is_not_called_the_minimum(ask):
-    manifest = """
-flows: {find: {entry: web, peak: 1200/s}}
-services: {web: {calls: [{to: db, access: read}]}}
-datastores: {db: {capacity: {reads: 1000/s}}}
-"""
-    text = ask(manifest, "headroom", "--after=zone-loss", form="text")
-    assert "margin" in text
-    assert "minimum" not in text
 
 
 READINGS = """
@@ -634,15 +625,18 @@ brokers: {bus: {technology: kafka, topics: {orders: {partitions: 3}}}}
     assert "after 10m of peak" in finding["message"]
 
 
-@pytest.mark.parametrize(("replicas", "has_caveat"), [(6, True), (4, False)])
-def test_a_runbook_says_if_scaling_leaves_the_busiest_consumer_its_partitions(ask, replicas, has_caveat):
+@pytest.mark.parametrize(("replicas", "connections", "count"), [(6, 200, 12), (4, 200, 6), (6, 100, None)])
+def test_a_runbook_only_scales_to_a_count_that_relieves_the_busiest_consumer(ask, replicas, connections, count):
+    """With 12 partitions, the busiest of 6 to 11 consumers has 2. Twelve pools need 120 connections."""
     manifest = f"""
-services: {{worker: {{replicas: {replicas}, consumes: [{{from: bus/orders, per_instance: 100/s}}]}}}}
+services:
+  worker: {{replicas: {replicas}, consumes: [{{from: bus/orders, per_instance: 100/s}}], calls: [{{to: db, pool: 10}}]}}
+datastores: {{db: {{connections: {connections}}}}}
 brokers: {{bus: {{technology: kafka, topics: {{orders: {{partitions: 12}}}}}}}}
 """
     page = str(ask(manifest, "runbook", "--of=worker"))
-    assert f"scale to {replicas * 3 // 2} instances" in page
-    assert ("until there are 12 instances" in page) is has_caveat
+    assert re.findall(r"scale to (\d+) instances", page) == ([str(count)] if count else [])
+    assert ("until there are 12 instances" in page) == (count is None)
 
 
 def test_headroom_asks_for_no_capacity_that_a_function_declares(ask):

@@ -87,13 +87,12 @@ def test_only_a_required_call_keeps_a_service_from_starting(ask, required):
 def test_an_empty_cache_that_triples_the_reads_is_not_to_be_restarted(ask, hit_ratio, is_risky):
     manifest = f"""
 flows: {{buy: {{entry: web, peak: 100/s, slo: 99.9%}}}}
-services: {{web: {{calls: [{{to: hot, access: read}}, psp]}}}}
+services: {{web: {{calls: [{{to: hot, access: read}}]}}}}
 caches: {{hot: {{backed_by: db, hit_ratio: {hit_ratio}}}}}
 datastores: {{db: {{}}}}
-externals: {{psp: {{}}}}
 """
     assert ("PRM112" in codes(ask, manifest)) == is_risky
-    assert bool(ask(manifest, "impact", "--down", "psp")["leave"]) == is_risky
+    assert bool(ask(manifest, "impact", "--down", "db")["leave"]) == is_risky
 
 
 @pytest.mark.parametrize(("profile", "is_uniform"), [("random-keys", True), ("recorded-traffic", False)])

@@ -103,12 +103,13 @@ def test_slo_shows_downtime_in_minutes(availability: str, window: str, budget: s
     assert rows["Outages"].endswith("(average 20m)")
 
 
-def test_every_flow_has_the_same_rows_and_shared_advice_appears_once() -> None:
+def test_a_flow_has_only_rows_with_a_value() -> None:
     text = run("slo", RIDES)
     book, quote = (rows_of(block)[1:] for block in text.split("\n\n") if block.startswith(("book\n", "quote\n")))
-    assert [row[0] for row in book] == [row[0] for row in quote]
-    assert text.count("no estimate (SLO") == 2
-    assert text.count("`latency.p99`") == 1
+    assert {row[0] for row in quote} - {row[0] for row in book} == {"Full responses"}
+    assert "No SLO" not in text
+    assert "no estimate" not in text
+    assert text.count("`latency.p99`") == 2
 
 
 @pytest.mark.parametrize(("failover", "later"), [({"automatic": True}, "Interrupted"), ({}, "At risk")])
@@ -134,5 +135,8 @@ def test_slo_prints_no_number_for_a_flow_without_any_data(tmp_path: Path) -> Non
         flows={"buy": {"entry": "web", "slo": "99.9%"}},
     )
     rows = {row[0]: row[1:] for row in rows_of(run("slo", file))}
-    assert rows["Availability"] == ["Uncertain", "no estimate (SLO 99.9%)"]
-    assert rows["Error budget"] == ["unknown downtime per month, 43.2m allowed"]
+    verdict, detail = rows["Availability"]
+    assert verdict == "Uncertain"
+    assert re.findall(r"[\d.]+%", detail) == ["99.9%"]
+    assert "`externals.psp.measured.availability`" in detail
+    assert rows["Error budget"] == ["43.2m allowed per month"]

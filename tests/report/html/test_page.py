@@ -191,7 +191,7 @@ def fix_first(text: str, folder: Path, reviewed: Reviewed) -> str:
 
 @pytest.mark.parametrize(("nodes", "has_fix"), [("nodes: 1, ", True), ("", False)])
 def test_fix_first_addresses_the_worst_loss(tmp_path: Path, reviewed: Reviewed, nodes: str, has_fix: bool) -> None:
-    """Three errors of other kinds come before the finding on the store."""
+    """The store has a warning, which comes before the errors on latency and connections."""
     text = f"""
 flows: {{buy: {{entry: web, peak: 100/s, slo: {{availability: 99%, latency_p99: 100ms}}}}}}
 services:
@@ -205,14 +205,33 @@ datastores: {{db: {{{nodes}own: {{availability: 99.9%}}, connections: {{max: 50}
     column = fix_first(text, tmp_path, reviewed)
     assert (FOR_THE_WORST in column) == has_fix
     assert ("worst failure (db), which accounts for 10% of the error budget" in column) != has_fix
-    assert column.count("<li") == 3 + has_fix
+    assert column.count("<li") == 3
 
 
-def test_the_page_explains_its_buttons_and_its_count(reviewed_once: Reviewed) -> None:
+def test_fix_first_starts_with_saturation_and_losses_of_flows(tmp_path: Path, reviewed: Reviewed) -> None:
+    """The missed latency is an error, and the single replica only a warning."""
+    text = """
+flows: {buy: {entry: web, peak: 100/s, slo: {availability: 99.99%, latency_p99: 100ms}}}
+services:
+  web: {replicas: 2, capacity: {per_replica: 20/s}, latency: {p99: 1s}, calls: [{to: tax, timeout: 50ms}]}
+  tax: {replicas: 1}
+"""
+    first, second, _ = re.findall(r'<li><a href="#(\w+)', fix_first(text, tmp_path, reviewed))
+    assert {first, second} == {"LAW130", "LAW120"}
+
+
+def test_a_chart_comes_between_its_result_and_its_only_caveat(reviewed_once: Reviewed) -> None:
+    text = page(reviewed_once(ROOT / "fixtures" / "systems" / "payments-risky.archlint.yaml"))
+    before, _, after = re.search(r'id="budgets".*?</section>', text)[0].partition("<table")
+    assert re.findall(r"<(?:li|p)\b[^>]*>(\w+)", before) == ["Availability"]
+    assert len(re.findall(r"<p\b", after)) == 1
+    assert not re.search(r"<p\b", re.search(r'id="headroom".*?<table', text)[0])
+
+
+def test_the_page_explains_its_buttons(reviewed_once: Reviewed) -> None:
     review = reviewed_once(ROOT / "fixtures" / "systems" / "storefront.archlint.yaml")
     text = page(review)
     assert re.search(r"Simulate losing</span>\s*<button[^>]*>(zone|region) ", text)
-    assert f"The diagram shows {len(review.graph.parts)} of {review.report.summary.components} components" in text
 
 
 def test_the_objective_of_a_service_gets_no_all_clear_from_a_ranking_of_flows(reviewed_once: Reviewed) -> None:

@@ -91,6 +91,12 @@ def with_defaults(load: Load) -> AssumedLoad:
     )
 
 
+def defaults_of(load: Load) -> AssumedLoad:
+    """Return the default rates that the load includes, which are none for a declared load."""
+    traffic = load.traffic
+    return traffic.defaults if isinstance(traffic, AssumedTraffic) else AssumedLoad(load.systems, {})
+
+
 def is_assumed(component: Component, assumed: Load, declared: Load) -> bool:
     """Return whether defaults add to the component's declared peak load."""
     return exceeds(assumed.at_least(component), declared.at_least(component))
@@ -110,6 +116,7 @@ class AssumedTraffic(TrafficMap):
 
     def __init__(self, load: AssumedLoad, *, on_average: bool) -> None:
         super().__init__(load.systems, on_average=on_average)
+        self.defaults = load
         self._shares: dict[Call | Publish, float] = dict(load.shares.items())
         self.splits_evenly = load.splits_evenly
         self._forwards = load.forwards
@@ -118,7 +125,8 @@ class AssumedTraffic(TrafficMap):
     def collect(self) -> dict[Component, Traffic]:
         traffic = super().collect()
         for forward in self._forwards:
-            forward.add_to(traffic[forward.target], on_average=self.on_average)
+            if forward.target in traffic:  # a subclass may collect only some of the systems
+                forward.add_to(traffic[forward.target], on_average=self.on_average)
         return traffic
 
     def _add(self, item: Call | Publish, traffic: Traffic, split: float, access: str | None) -> None:
@@ -218,24 +226,32 @@ class AssumedLoad(Load):
     def new_traffic(self, *, on_average: bool) -> TrafficMap:
         return AssumedTraffic(self, on_average=on_average)
 
-    def assumptions(self, has_load: Callable[[Component], object]) -> Iterator[str]:
-        """Yield a description of each assumed default whose sender has any load."""
+    def assumptions(
+        self, has_load: Callable[[Component], object], behind: Iterable[Component] | None = None
+    ) -> Iterator[str]:
+        """Yield a description of each default whose sender has any load, or only of those `behind` some components."""
+        upstream = None if behind is None else set(self._upstream(behind))
+
+        def is_relevant(sender: Component, receivers: Iterable[Component]) -> bool:
+            return bool(has_load(sender)) and (upstream is None or not upstream.isdisjoint(receivers))
+
         for forward in self.forwards:
             # Transactions with a declared rate put load on the target, even if the source's load is unknown.
             loaded_component = forward.target if forward.paced_transactions else forward.source
-            if has_load(loaded_component):
+            if is_relevant(loaded_component, [forward.target]):
                 yield f"'{forward.target.label}' receives every {forward.unit} from '{forward.source.label}'"
         for publish, share in self.shares.items():
-            if has_load(publish.publisher):
+            if is_relevant(publish.publisher, _receivers(publish)):
                 messages = "1 message" if share == 1 else f"{share:.3g} messages"
                 yield f"'{publish.publisher.label}' publishes {messages} per request to '{publish.name}'"
-        yield from dict.fromkeys(self.even_splits(item for item in self.open_links if has_load(item.owner)))
+        split_items = (item for item in self.open_links if is_relevant(item.owner, _receivers(item)))
+        yield from dict.fromkeys(self.even_splits(split_items))
         for call in calls_after_batches(self.systems):
-            if has_load(call.caller):
+            if is_relevant(call.caller, _receivers(call)):
                 unit = "message" if call in self.for_each_message else "batch"
                 yield f"'{call.caller.label}' calls {name_targets(call)} once per {unit}"
         for call in self.for_each_message:
-            if call.is_periodic and has_load(call.caller):
+            if call.is_periodic and is_relevant(call.caller, _receivers(call)):
                 yield (
                     f"'{call.caller.label}' calls {name_targets(call)} both on a timer and for a share of its requests"
                 )
@@ -249,6 +265,24 @@ class AssumedLoad(Load):
                 source = link.source.label
                 target = link.targets[0].label
                 yield f"traffic from '{source}' to '{target}' is split proportionally across flows"
+
+    def open_before(self, components: Iterable[Component]) -> list[Call | Publish]:
+        """Return the flow-specific calls and publishes upstream of the components whose rate depends on a default."""
+        upstream = set(self.peak_equations.upstream_of(components))
+        return [item for item in self.open_links if not upstream.isdisjoint(_receivers(item))]
+
+    def _upstream(self, components: Iterable[Component]) -> list[Component]:
+        """Return the components, their upstream senders, and the targets of links where a flow's share is assumed."""
+        upstream = self.peak_equations.upstream_of(components)
+        assumed_targets: list[Component] = []
+        for send in self.open_before(upstream):
+            for assumed_link in self.open_links[send]:
+                assumed_targets += assumed_link.targets
+        return list(dict.fromkeys([*upstream, *assumed_targets]))
+
+    @cached_property
+    def peak_equations(self) -> LoadEquations:
+        return LoadEquations(self._map, states_peak, self.terms)
 
 
 class KnownLoad(AssumedLoad, LowerBoundLoad):
@@ -285,24 +319,6 @@ class KnownLoad(AssumedLoad, LowerBoundLoad):
         upstream = set(self._upstream(components))
         calls = (call for call in self.for_each_message if isinstance(self.of_call(call), Known))
         return [call for call in calls if not upstream.isdisjoint(_receivers(call))]
-
-    def open_before(self, components: Iterable[Component]) -> list[Call | Publish]:
-        """Return the flow-specific calls and publishes upstream of the components whose rate depends on a default."""
-        upstream = set(self.peak_equations.upstream_of(components))
-        return [item for item in self.open_links if not upstream.isdisjoint(_receivers(item))]
-
-    def _upstream(self, components: Iterable[Component]) -> list[Component]:
-        """Return the components, their upstream senders, and the targets of links where a flow's share is assumed."""
-        upstream = self.peak_equations.upstream_of(components)
-        assumed_targets: list[Component] = []
-        for send in self.open_before(upstream):
-            for assumed_link in self.open_links[send]:
-                assumed_targets += assumed_link.targets
-        return list(dict.fromkeys([*upstream, *assumed_targets]))
-
-    @cached_property
-    def peak_equations(self) -> LoadEquations:
-        return LoadEquations(self._map, states_peak, self.terms)
 
     @cached_property
     def mean_equations(self) -> LoadEquations:
