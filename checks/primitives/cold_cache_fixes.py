@@ -11,11 +11,12 @@ from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.load.overload.breakers import FEW
 from archlint.analysis.load.overload.mitigations import calls_of_misses
 from archlint.analysis.primitives.cold_caches import further_read_limit, left_for_reads
+from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.timing.usual_times import usual_time
 from archlint.checks.fixes.alternatives import advise_higher_limit, as_manual_step, quoted_on_each, with_edits_of
 from archlint.checks.fixes.bulkhead_sizes import places_for_bursts
 from archlint.checks.fixes.replica_counts import edit_instances
-from archlint.fix import manual_step, quoted_item
+from archlint.fix import joined, manual_step, quoted_item
 from archlint.phrases import listed, listed_names
 from archlint.plugin import Cache, Call, Component, External, Known, Remedy, Service, edit, either, show, stated
 from archlint.system.naming import name_element
@@ -61,13 +62,21 @@ def _advise_call_for_misses(
     reads: list[Call], store: Component, miss_ratio: float, capacity: float, analyses: Analyses
 ) -> Remedy:
     """Return "<call> to the calls of <readers>", where the call sends cache misses to the store through a bulkhead."""
-    readers = list(dict.fromkeys(read.caller for read in reads))
-    share = show(miss_ratio, "fraction")
-    bulkhead = _bulkhead(readers, store, capacity, analyses)
-    call = f"{{to: {store.name}, access: read, share: {share}, {bulkhead}}}"
-    names = listed_names((reader.label for reader in readers), most=_MAX_NAMED)
-    edits = (quoted_item("calls", call, reader) for reader in readers)
-    return with_edits_of(f"`{call}`", edits) + f" to the calls of {names}"
+    bulkhead = _bulkhead([read.caller for read in reads], store, capacity, analyses)
+    readers_by_call: dict[str, dict[Component, None]] = {}
+    for read in reads:
+        # The call must be made by the same requests as the misses, or it would add to the store's load.
+        causes = ", ".join(restriction_of(read))
+        restriction = f"in: [{causes}], " if causes else ""
+        share = show(miss_ratio * read.spec.share, "fraction")
+        call = f"{{to: {store.name}, {restriction}access: read, share: {share}, {bulkhead}}}"
+        readers_by_call.setdefault(call, {})[read.caller] = None
+    additions = []
+    for call, readers in readers_by_call.items():
+        names = listed_names((reader.label for reader in readers), most=_MAX_NAMED)
+        edits = (quoted_item("calls", call, reader) for reader in readers)
+        additions.append(with_edits_of(f"`{call}`", edits) + f" to the calls of {names}")
+    return joined(", and ", additions)
 
 
 def _edit_capacity(store: Component, capacity: float, needed: float) -> Remedy:

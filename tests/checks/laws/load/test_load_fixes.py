@@ -122,6 +122,27 @@ def test_a_reader_without_a_call_to_the_store_is_shown_one() -> None:
     assert risks(COLD_CACHE.replace("MISSES", call), "PRM112", "PRM102") == []
 
 
+@pytest.mark.parametrize(
+    "reads",
+    [
+        "{to: pages, access: read, in: [find]}",
+        "{to: pages, access: read, in: [find], share: 50%}",
+        "{to: pages, access: read, in: [find]}, {to: pages, access: read, in: [list]}",
+    ],
+)
+def test_the_call_for_misses_adds_no_load(reads) -> None:
+    """The misses are at most 2 x 1,000/s x 3%. With 3% of all 9,000 requests, the store would be overloaded."""
+    body = f"""
+flows: {{find: {{entry: web, peak: 1000/s}}, list: {{entry: web, peak: 1000/s}}, save: {{entry: web, peak: 7000/s}}}}
+services: {{web: {{replicas: 10, calls: [{reads}, MISSES]}}}}
+caches: {{pages: {{technology: memcached, nodes: 2, backed_by: db, hit_ratio: 97%}}}}
+datastores: {{db: {{capacity: {{reads: 200/s}}}}}}
+"""
+    calls = re.findall(r"`(\{to: db[^`]+)`", remedy(body.replace(", MISSES", ""), "PRM112"))
+    assert len(calls) == reads.count("pages")
+    assert risks(body.replace("MISSES", ", ".join(calls)), "PRM112", "LAW130", "MAN") == []
+
+
 WAITING_FUNCTION = """
 services:
   pay: {technology: aws-lambda, timeout: 10s, calls: [{to: bank, access: read, timeout: TIMEOUT}]}
