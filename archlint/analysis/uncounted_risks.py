@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.domains import Domain, LabelParts, label_parts
 from archlint.analysis.availability.losses import Instance
-from archlint.analysis.cascades.limits import Use, use_at_peak
+from archlint.analysis.cascades.limits import Use, offered_at_peak
 from archlint.analysis.cascades.lost_time import LostTimes
 from archlint.analysis.cascades.minimal_sets import WORK_BESIDE, overloading
 from archlint.analysis.cascades.stopping import Element, SharedFate
@@ -20,7 +20,6 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.instance_overloads import instance_overloads, needs_every_instance, without_spare_instance
 from archlint.analysis.load.instances import fewest, greatest
 from archlint.analysis.load.overload.mitigations import fails_on_timeout
-from archlint.analysis.load.rate_limits import rate_limit
 from archlint.analysis.replication.rotation import has_no_probe, stays_in_rotation
 from archlint.analysis.requests.covers import covers_of, expiry_field
 from archlint.analysis.requests.graph import reach
@@ -29,7 +28,7 @@ from archlint.analysis.usage.model import Usage
 from archlint.analysis.usage.resources import held_by_requests, may_lack_spare_instance
 from archlint.analysis.values import Known
 from archlint.manifest.field_paths import key_route
-from archlint.records import dataclass, replace
+from archlint.records import dataclass
 from archlint.system.elements import Cache, Call, Component, Flow, Network, Service, Topic, given
 from archlint.system.implied_calls import ways_in
 
@@ -205,18 +204,12 @@ def _saturated_components(analyses: Analyses) -> dict[Element, Saturated]:
 
 def _saturated_use(component: Component, analyses: Analyses) -> Use | None:
     """Return the component's peak load and capacity if it is saturated, or else None."""
-    use = use_at_peak(component, analyses.load)
+    use = offered_at_peak(component, analyses.load)
     if use is None or use.share < 1:
         return None
-    is_capped_by_rate_limit = isinstance(component, Service | Network) and use.capacity == rate_limit(component)
-    if not is_capped_by_rate_limit:
-        return use
-    # The load that a component handles leaves out what its rate limit rejects.
-    received = max(use.load, analyses.load.solution.arriving[component].total.value)
-    is_only_rate_limit = use.field == "rate_limit"
-    if is_only_rate_limit and not exceeds(received, use.capacity):
-        return None  # a rate limit admits exactly its rate, and builds no queue
-    return replace(use, load=received)
+    # A rate limit admits exactly its rate, and builds no queue.
+    is_own_rate_limit = isinstance(component, Service | Network) and use.field == "rate_limit"
+    return None if is_own_rate_limit and not exceeds(use.share, 1.0) else use
 
 
 def _needs_resource(usage: Usage, flow: Flow, needed: Needs) -> bool:

@@ -61,7 +61,7 @@ def concurrency_advice(
         if trials is not None and _passes_trial(advice, call, loss, trials):
             return advice.text
     calls = f"calls from '{caller}' to {name_targets(call)}"
-    return f"if most {calls} hang, turn them off (feature flag or `circuit_breaker`) to free workers"
+    return f"if most {calls} hang, fail them immediately (feature flag or `circuit_breaker`) to free workers"
 
 
 def _passes_trial(advice: Advice, call: Call, loss: Loss, trials: OverrideTrials) -> bool:

@@ -14,8 +14,10 @@ from archlint.analysis.cascades.paths import SLIGHT
 from archlint.analysis.cascades.workers import Needed
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.connections.poolers import keeps_sessions
+from archlint.analysis.load.overload.mitigations import fails_on_timeout
 from archlint.analysis.primitives.cold_caches import cold_reads
 from archlint.analysis.requests.paths import Entry, passed_by
+from archlint.analysis.requests.units import restriction_of
 from archlint.manifest.formatting import rounded_down
 from archlint.phrases import listed, listed_names
 from archlint.plugin import show
@@ -116,9 +118,17 @@ def _worker_advice(
         (call,) = shortage.calls
         if call in starved or call not in getattr(shortage.component, "calls", ()):
             continue
+        if _is_needed_for_every_message(call, analyses):
+            continue  # free workers would only use up the deliveries of more messages
         step = concurrency_advice(analyses, shortage, loss, trials)
         if step is not None:
             yield step
+
+
+def _is_needed_for_every_message(call: Call, analyses: Analyses) -> bool:
+    """Return whether the caller only consumes messages, and can't process any of them without the call."""
+    is_consumer = isinstance(call.caller, Service) and analyses.load.only_consumes(call.caller)
+    return is_consumer and fails_on_timeout(call) and call.share() == 1 and not restriction_of(call)
 
 
 def _pool_advice(end: Cascade) -> Iterator[str]:
@@ -260,6 +270,8 @@ def _use_to_relieve(overload: Overloaded) -> Use:
     """Return the final overload, or the first if it has less capacity: other load returns once its senders recover."""
     first = overload.use
     last = overload.final.use
+    if not last.capacity and overload.final.includes_retries:  # they take all of it, but end with the overload
+        return first
     return first if first.field == last.field and exceeds(last.capacity, first.capacity) else last
 
 

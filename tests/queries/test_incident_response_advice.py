@@ -22,7 +22,9 @@ flows:
   buy: {entry: web, peak: 50/s}
   look: {entry: web, peak: 5/s}
 """
-NO_NUMBER = "if most calls from 'web' to 'psp' hang, turn them off (feature flag or `circuit_breaker`) to free workers"
+NO_NUMBER = (
+    "if most calls from 'web' to 'psp' hang, fail them immediately (feature flag or `circuit_breaker`) to free workers"
+)
 # 50/s x 800ms: half of 2 x 40
 TIMEOUT = "lower the timeout on the call from 'web' to 'psp' from 5s to 800ms (which ties up 40 workers)"
 PER_REPLICA = "concurrent requests per replica"

@@ -9,6 +9,7 @@ from archlint.analysis.availability.domains import Domain, Topologies
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.capacity import ThroughputLimit
 from archlint.analysis.load.overload.mitigations import refuses_excess
+from archlint.analysis.load.rate_limits import admitted
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.load.rates.propagation import NOTHING, Amount
 from archlint.analysis.usage.capacities import Amounts, capacity_usages, limit_shares, rate_of
@@ -145,9 +146,20 @@ def use_at_peak(component: Component, load: Load, limits: Iterable[ThroughputLim
     return use if use is not None and use.load else None
 
 
-def is_overloaded_at_peak(component: Component, load: Load) -> bool:
-    """Return whether the peak is known to exceed the component's capacity in normal operation."""
+def offered_at_peak(component: Component, load: Load) -> Use | None:
+    """Return the `use_at_peak`, or the load against the component's rate limit if that rejects part of the peak."""
     use = use_at_peak(component, load)
+    limit = admitted(component)
+    if use is None or exceeds(limit, use.load):
+        return use
+    # The load that a service handles leaves out what its rate limit rejects.
+    limited = Use(load.solution.arriving[component].total.value, limit, field="rate_limit")
+    return limited if exceeds(limited.share, max(1.0, use.share)) else use
+
+
+def is_overloaded_at_peak(component: Component, load: Load) -> bool:
+    """Return whether the peak is known to exceed the component's capacity or rate limit in normal operation."""
+    use = offered_at_peak(component, load)
     return use is not None and exceeds(use.share, 1.0)
 
 

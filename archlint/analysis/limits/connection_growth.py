@@ -28,7 +28,7 @@ class Caller:
     """A caller's pool of `size` connections in each of `least` to `most` replicas.
 
     Autoscaling adds a replica when each gets `each` requests a second. Beyond `most`, people must add one when each
-    gets `full`. Without `load` or `each`, the number of replicas is fixed.
+    gets `full`. Without `load` or `each`, the number of replicas counts as `least`.
     """
 
     call: Call
@@ -193,7 +193,7 @@ def _scaling_caller(call: Call, service: Service, size: int, load: Load) -> Iter
     if not isinstance(count, Known):
         return
     if not isinstance(rate, Known) or load.only_consumes(service):
-        yield Caller(call, size, least=count.value.least)
+        yield Caller(call, size, least=count.value.least, most=count.value.most)
     else:
         scale_up_rate = rate.value * (count.value.target or 1.0)
         yield Caller(

@@ -99,6 +99,9 @@ def test_the_report_asks_the_questions_of_check(run):
         ("rate_limit: 150/s", "", 200, [("edge", 200, 150)]),
         ("", "rate_limit: 150/s", 200, [("web", 200, 150)]),
         ("", "rate_limit: 150/s, capacity: {per_replica: 50/s}", 150, [("web", 150, 150)]),
+        ("", "rate_limit: 150/s, capacity: {per_replica: 100/s}", 150, []),
+        ("", "rate_limit: 150/s, capacity: {per_replica: 100/s}", 200, [("web", 200, 150)]),
+        ("", "rate_limit: 150/s, capacity: {per_replica: 20/s}", 200, [("web", 150, 60)]),
     ],
 )
 def test_a_rate_limit_admits_its_own_rate(run, edge, web, peak, saturated):

@@ -282,6 +282,7 @@ def test_a_pool_that_fills_with_its_service_does_not_lend_it_its_usage(run):
 def test_headroom_names_the_replicas_that_fit_if_no_other_caller_scales(run):
     """Five replicas of 'api' hold 10 of the 150 connections."""
     assert "enough for 14 'web' replicas" in run(pooled(5), "headroom")["text"]
+    assert "enough for" not in run(pooled("{min: 5, max: 8}"), "headroom")["text"]
 
 
 SHARED_STOCK = """
@@ -339,3 +340,51 @@ brokers:
 """
     notes = [row["note"] for row in run(manifest, "headroom", "--after=zone-loss")["walls"]]
     assert any("hot partition" in note for note in notes) == has_row
+
+
+@pytest.mark.parametrize(
+    ("fields", "is_overloaded"),
+    [("rate_limit: 80/s", True), ("rate_limit: 110/s", False), ("rate_limit: 80/s, load: {peak: 50/s}", False)],
+)
+def test_all_commands_see_a_rate_limit_below_the_peak(run, fields, is_overloaded):
+    manifest = f"""
+flows: {{buy: {{entry: web, peak: 110/s, slo: 99%}}}}
+services:
+  web: {{replicas: 3, calls: [api]}}
+  api: {{replicas: 6, capacity: {{per_replica: 40/s}}, {fields}}}
+"""
+    notes = run(manifest, "impact", "--down=web:1")["notes"]
+    assert any("the peak overloads 'api'" in note for note in notes) == is_overloaded
+    assert run(manifest, "slo", "--fail-on=error")["exit"] == is_overloaded
+    assert run(manifest, "headroom", "--fail-on=error")["exit"] == is_overloaded
+
+
+def test_reads_get_a_limit_although_retried_writes_leave_no_room_for_them(run):
+    """Three attempts make 300 writes of 200/s. Without retries, the writes leave half of the 500 reads a second."""
+    manifest = """
+flows: {find: {entry: web, peak: 900/s}, save: {entry: web, peak: 100/s}}
+services:
+  web:
+    calls:
+      - {to: hot, in: [find], access: read}
+      - {to: api, in: [save], access: write, timeout: 1s, retries: {attempts: 3}}
+  api: {replicas: 4, capacity: {per_replica: 40/s}, calls: [{to: db, access: write}]}
+caches: {hot: {backed_by: db, hit_ratio: 90%, on_error: pass-through}}
+datastores: {db: {capacity: {reads: 500/s, writes: 200/s}}}
+"""
+    assert any("reads to 'db' at 250/s" in step for step in run(manifest, "impact", "--down=hot")["first"])
+
+
+@pytest.mark.parametrize(("call", "is_advised"), [("", False), (", required: false", True), (", share: 90%", True)])
+def test_a_consumer_is_only_told_to_free_workers_if_other_messages_can_use_them(run, call, is_advised):
+    manifest = f"""
+flows: {{buy: {{entry: web, peak: 50/s}}}}
+services:
+  web: {{publishes: [{{to: q/bills, share: 100%}}]}}
+  biller: {{replicas: 2, capacity: {{concurrency: 8}}, consumes: [q/bills], calls: [{{to: psp, timeout: 5s{call}}}]}}
+externals: {{psp: {{latency: {{mean: 200ms, p99: 1s}}}}}}
+brokers: {{q: {{technology: sqs, topics: {{bills: {{}}}}}}}}
+"""
+    result = run(manifest, "impact", "--slow=psp")
+    assert [failed["component"] for failed in result["failed"]] == ["biller"]
+    assert any("'biller' to 'psp'" in step for step in result["first"]) == is_advised
