@@ -128,6 +128,8 @@ def overall_state(
             return replace(at_first, reason=f"at first, {at_first.reason}")
         return lasting
     if lasting.state == "partly down" and at_last.state == "down":
+        if all(flow.state == "down" for _, flow in moments):  # cached data expires before anything recovers
+            return at_last
         return replace(lasting, reason=f"{lasting.reason}; all requests fail {_time_of_last_state(moments)}")
     if lasting.state in (*FAILING, "at risk"):
         return lasting

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import math
 from collections import defaultdict
-from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence, Set
+from collections.abc import Callable, Collection, Container, Iterable, Iterator, Mapping, Sequence, Set
 from functools import cache, partial
 from itertools import groupby
 from typing import TYPE_CHECKING, TypeAlias
@@ -542,30 +542,31 @@ def _add_cascades(
             and share > failing_without(model, entry, (element,)) + 1e-6
         }
         if worse and times is not None:
-            worse |= {stop.entry: stop for stop in _after_expiry(model, end, element, worse.values(), times)}
+            late_share = partial(times.longer_than, (element,))
+            worse = {stop.entry: stop for stop in with_expiry(model, end, worse.values(), late_share)}
         if worse:
             stops_by_set[(element,)] = list((stops | worse).values())
             _drop_pairs_with(stops_by_set, element, worse)
     return not rest
 
 
-def _after_expiry(
-    model: OutageModel, end: Cascade, element: Element, stops: Iterable[Stops], times: LostTimes
+def with_expiry(
+    model: OutageModel, end: Cascade, stops: Collection[Stops], late_share: Callable[[float], float | None]
 ) -> Iterator[Stops]:
-    """Yield the effects that get worse when the cached responses in front of an overloaded component expire."""
+    """Yield the effects of an overload, including the requests that fail once cached responses have expired.
+
+    `late_share` returns the part of the downtime that comes after so many seconds of an outage, if that is known.
+    """
     age = max((age for _, age in cached_for(model, end) if age < math.inf), default=0.0)
-    partial_stops = [stop for stop in stops if stop.share < 1]
-    if not age or not partial_stops:
+    late_time = late_share(age) if age and any(stop.share < 1 for stop in stops) else None
+    if late_time is None or late_time <= RARE:
+        yield from stops
         return
     later = cascade(model, replace(end.loss, age=age)).answers
-    for stop in partial_stops:
-        share = later.failing(stop.entry)
-        if share <= stop.share:
-            continue
-        late_impact = _impact_after(times, (element,), share, since=age)
-        if late_impact is not None:
-            combined_share, _, affected_time = _combine_impacts(_full_impact(stop.share), late_impact)
-            yield replace(stop, share=combined_share, uncovered=affected_time)
+    for stop in stops:
+        late_failing = max(stop.share, later.failing(stop.entry))
+        share, _, affected_time = _combine_impacts(_full_impact(stop.share), (late_failing, None, late_time))
+        yield replace(stop, share=share, uncovered=affected_time)
 
 
 def _overload_behind(model: OutageModel, end: Cascade, paths: FailingPaths, entry: Entry) -> Component:

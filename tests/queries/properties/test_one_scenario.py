@@ -1,6 +1,7 @@
 """All commands use one load, one replica count for each moment, and one verdict on a loss. Numbers are by hand."""
 
 import json
+import math
 
 import pytest
 
@@ -388,3 +389,29 @@ brokers: {{q: {{technology: sqs, topics: {{bills: {{}}}}}}}}
     result = run(manifest, "impact", "--slow=psp")
     assert [failed["component"] for failed in result["failed"]] == ["biller"]
     assert any("'biller' to 'psp'" in step for step in result["first"]) == is_advised
+
+
+def cached_replicas(ttl):
+    """Two of three nodes serve 280/s, and the cache's misses are 300/s. Its own failover takes 60s."""
+    return f"""
+flows: {{look: {{entry: web, peak: 3000/s, slo: 99.9%}}}}
+services: {{web: {{calls: [{{to: hot, access: read}}]}}}}
+caches:
+  hot: {{nodes: 2, zones: [a, c], failover: {{automatic: true, time: 60s}}, backed_by: db, hit_ratio: 90%, ttl: {ttl}}}
+datastores:
+  db: {{nodes: 3, zones: [a, b, c], primary: b, reads_from: any, capacity: {{reads: 420/s}}, own: {{repair: 10m}}}}
+"""
+
+
+@pytest.mark.parametrize(("ttl", "state"), [("30s", "down"), ("5m", "partly down")])
+def test_a_flow_is_down_if_its_cache_expires_before_anything_recovers(run, ttl, state):
+    assert states(run(cached_replicas(ttl), "impact", "--zone=c")) == {"look": state}
+
+
+@pytest.mark.parametrize(("ttl", "failing"), [("30s", 0.1 + 0.9 * math.exp(-30 / 600)), ("10m", 0.1 + 0.9 / math.e)])
+def test_the_ranking_counts_the_cache_expiry_after_one_lost_instance(run, ttl, failing):
+    """The misses fail for the whole outage, and the hits for the part of it that comes after the TTL."""
+    row = next(loss for loss in run(cached_replicas(ttl), "impact")["sets"] if loss["lost"] == ["1 instance of db"])
+    without_expiry = run(cached_replicas("24h"), "impact")["sets"]
+    misses = next(loss for loss in without_expiry if loss["lost"] == ["1 instance of db"])
+    assert row["budget"][0] / misses["budget"][0] == pytest.approx(failing / 0.1)
