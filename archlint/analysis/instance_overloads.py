@@ -6,7 +6,6 @@ from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.losses import Instance
-from archlint.analysis.availability.parts import Brief
 from archlint.analysis.cascades.cascade import Cascade, Loss, cascade, has_capacities
 from archlint.analysis.cascades.lost_time import Ends
 from archlint.analysis.usage.resources import shortages, usages
@@ -50,9 +49,3 @@ def time_with_one_lost(analyses: Analyses, component: Component) -> Ends | None:
     availability_of_one = instance.usual
     any_down = 1 - availability_of_one**count.value
     return Ends(any_down, any_down)
-
-
-def late_share_of_one_lost(analyses: Analyses, component: Component, seconds: float) -> float | None:
-    """Return the part of an instance's downtime that comes after the first `seconds` of an outage, if it is known."""
-    early = analyses.outages.parts.figure_of_whole(Brief(Instance(component), since=0.0, until=seconds))
-    return None if early is None or early.missing else 1.0 - early.usual

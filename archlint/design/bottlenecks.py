@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.availability.losses import domains_in_use
 from archlint.analysis.cascades.loss import Loss
 from archlint.analysis.cascades.transitions import fullest_after
 from archlint.engine.request import Request
@@ -39,9 +40,7 @@ def bottleneck_after_loss(analyses: Analyses, kind: str) -> Bottleneck | None:
     `kind` is "zone" or "region". If there is only one of them, nothing is lost.
     """
     outages = analyses.outages
-    places = set()
-    for component in outages.losses.components:
-        places |= {domain for domain in outages.losses.shares(component) if domain.kind == kind}
+    places = {domain for domain in domains_in_use(outages.losses) if domain.kind == kind}
     losses = [Loss()]
     if len(places) > 1:
         losses = [Loss(domains=frozenset({place})) for place in places]

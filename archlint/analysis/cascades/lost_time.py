@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.element_availability import USUAL_COMMON_CAUSE
 from archlint.analysis.availability.losses import Instance
-from archlint.analysis.availability.parts import Brief, Copies, Leader, Own
+from archlint.analysis.availability.parts import Brief, Copies, Failing, Leader, Own
 from archlint.analysis.cascades.stopping import Element, SharedFate
 from archlint.analysis.formulas.reliability import redundant
 from archlint.analysis.replication.recovery import failover_time
@@ -97,11 +97,11 @@ class LostTimes:
         downtimes_and_late_shares = []
         for cause in (element, *domains):
             failing_part = cause if isinstance(cause, Domain) else Own(cause)
-            early_share = parts.figure_of_whole(Brief(failing_part, since=0.0, until=seconds))
-            if early_share is None or (early_share.missing and not assume_length):
+            late = downtime_after(self._model, failing_part, seconds, assume_length=assume_length)
+            if late is None:
                 return None
             down = time_lost(self._model, cause)
-            downtimes_and_late_shares.append((0.0 if down is None else down.low, 1.0 - early_share.usual))
+            downtimes_and_late_shares.append((0.0 if down is None else down.low, late))
         total = math.fsum(down for down, _ in downtimes_and_late_shares)
         if not total:
             _, share_of_element = downtimes_and_late_shares[0]
@@ -191,6 +191,12 @@ def stated_common_cause(figures: OutageModel, elements: Sequence[Element]) -> fl
             return None
         causes.append(float(cause))
     return max(causes, default=None)
+
+
+def downtime_after(model: OutageModel, part: Failing, seconds: float, *, assume_length: bool = False) -> float | None:
+    """Return the share of the part's downtime that comes after the first `seconds` of an outage, or None if unknown."""
+    early = model.parts.figure_of_whole(Brief(part, since=0.0, until=seconds))
+    return None if early is None or (early.missing and not assume_length) else 1.0 - early.usual
 
 
 def time_lost(figures: OutageModel, element: Element) -> Ends | None:

@@ -76,7 +76,7 @@ def command(
     workspace = open_workspace(context, request)
     from archlint.queries.severities import impact_severity, ranking_severity
 
-    analyses = workspace.analyses.with_default_load
+    analyses = workspace.analyses
     failed_names = of or down or slow or zone or region
     flow = None if of is None else _find_flow(analyses, of)
     if format == "svg" and (failed_names is None or flow is not None):
@@ -128,14 +128,14 @@ def _find_flow(analyses: Analyses, name: str) -> Any:
 
 def _loss_of_names(analyses: Analyses, names: list[str], kind: str | None, *, slow: bool) -> Loss:
     """Return the failure of the named components, instances and domains. Raises UsageError for an unknown name."""
+    from archlint.analysis.availability.losses import domains_in_use
     from archlint.analysis.cascades.loss import Loss
 
     losses = analyses.single_failures.losses
     by_name: dict[str, Component | Domain] = {}
-    for component in losses.components:
-        for domain in losses.shares(component):
-            if kind in (None, domain.kind):
-                by_name.setdefault(domain.name, domain)
+    for domain in domains_in_use(losses):
+        if kind in (None, domain.kind):
+            by_name.setdefault(domain.name, domain)
     if kind is None:
         for component in losses.components:
             by_name[component.name] = component
