@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 
 from archlint.importers.drafting.addresses import (
     Address,
@@ -186,7 +186,7 @@ def _connections_in_arguments(service: Service, directory: HostDirectory) -> Ite
     for part, word in service.arguments:
         flag, equals, value = word.partition("=")
         if word.startswith("-") and equals:
-            candidates = configured_addresses(flag, value)
+            candidates: Iterable[Address] = configured_addresses(flag, value)
         elif previous.startswith("-") and "=" not in previous:
             candidates = named_hosts(word) if previous == "-h" else configured_addresses(previous, word)
         else:
