@@ -176,17 +176,13 @@ def _dependency_targets(component: Component) -> Iterator[Component]:
 
 def _group_by_owner(fields: Iterable[Field]) -> list[MissingFields]:
     """Return the missing fields grouped by their component, flow or system, sorted."""
-    by_element: defaultdict[Element, set[str]] = defaultdict(set)
-    for element, field in fields:
-        by_element[element].add(field)
     by_owner: defaultdict[tuple[str, str, str], set[str]] = defaultdict(set)
     managed = set()
-    for element, names in by_element.items():
-        owner = element.owner if isinstance(element, Item) else element
+    for owner, routes in _routes_by_owner(fields).items():
         if isinstance(owner, Datastore) and has_terraform_lock_key(owner):
             continue  # no question asks for its fields
         key = owner.system.name, *_kind_and_name(owner)
-        by_owner[key].update(_routes_from_owner(owner, element, names))
+        by_owner[key].update(routes)
         if isinstance(owner, Component) and not has_nodes(owner):
             managed.add(key)
     entries = [
@@ -194,6 +190,18 @@ def _group_by_owner(fields: Iterable[Field]) -> list[MissingFields]:
         for (system, kind, name), routes in by_owner.items()
     ]
     return sorted(entries, key=lambda entry: (entry.system, entry.owner))
+
+
+def _routes_by_owner(fields: Iterable[Field]) -> dict[Element, set[str]]:
+    """Return the routes of the fields, by the component, flow or system that has them."""
+    by_element: defaultdict[Element, set[str]] = defaultdict(set)
+    for element, field in fields:
+        by_element[element].add(field)
+    by_owner: defaultdict[Element, set[str]] = defaultdict(set)
+    for element, names in by_element.items():
+        owner = element.owner if isinstance(element, Item) else element
+        by_owner[owner].update(_routes_from_owner(owner, element, names))
+    return by_owner
 
 
 def _routes_from_owner(owner: Element, element: Element, fields: Iterable[str]) -> Iterable[str]:

@@ -22,6 +22,7 @@ _REFERENCE = re.compile(rf"({_NAME})(?:/{_NAME}){{1,2}}")
 _FREE_FIELDS = frozenset({"description", "tags", "settings", "origins", "reason"})
 _QUANTITY = re.compile(r"[\d.]+[A-Za-z]{0,3}|USD")
 _BROKERS = re.compile(r"\nbrokers:.*?(?=\n[A-Za-z]|\Z)", re.DOTALL)
+_KEY = re.compile(rf"[\s{{,]({_NAME}):")
 _COMMENT = re.compile(r"\n *+#.*| # [^\n\"'#]*+(?=\n)")
 
 
@@ -84,12 +85,13 @@ class DescribedSystem:
         """Return whether the text may refer to a system that is not among the known ones."""
         # A word before a slash names a system, unless it is a quantity (`100/s`) or a broker (`events/orders`).
         words = (word for word in self.mentioned.difference(known) if not _QUANTITY.fullmatch(word))
-        return any(not self._is_broker(word) for word in words)
+        return any(word not in self._keys_in_brokers for word in words)
 
-    def _is_broker(self, word: str) -> bool:
-        """Return whether the word is a key in the section `brokers`, as that is usually written."""
+    @cached_property
+    def _keys_in_brokers(self) -> frozenset[str]:
+        """Return the keys in the section `brokers`, as that is usually written."""
         section = _BROKERS.search(self.text)
-        return section is not None and re.search(rf"[\s{{,]{re.escape(word)}:", section[0]) is not None
+        return frozenset(_KEY.findall(section[0]) if section else ())
 
     @cached_property
     def references(self) -> frozenset[str] | None:
