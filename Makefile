@@ -93,12 +93,13 @@ docs: | $(BIN)/python ## build the manual as an offline site: build/manual/site/
 release: $(VENV)/.release ## build and check the wheel, the sdist and the release notes in dist/; RELEASE_TAG=v1.2.3 for a tag
 	$(BIN)/python tools/release.py --tag "$${RELEASE_TAG:-}"
 
-bench: $(VENV)/.dev ## benchmark against other tools; BENCH=--check fails if a target is missed
-	$(BIN)/python -m benchmarks.run $(BENCH)
-	$(BIN)/python -m benchmarks.workloads $(BENCH)
-	$(BIN)/python -m benchmarks.waiting $(BENCH)
-	$(BIN)/python -m benchmarks.teams $(BENCH)
-	$(BIN)/python -m benchmarks.citations $(BENCH)
+bench: $(VENV)/.dev ## run the benchmarks; BENCH="--check COMMIT" fails on a slowdown against that commit
+	$(BIN)/python -m benchmarks.run
+	$(BIN)/python -m benchmarks.workloads
+	$(BIN)/python -m benchmarks.waiting
+	$(BIN)/python -m benchmarks.teams
+	$(BIN)/python -m benchmarks.citations
+	$(BIN)/python -m benchmarks.slowdown $(BENCH)
 
 lab: $(VENV)/.run ## compare predictions with real servers on loopback (110 minutes); LAB=04b runs one experiment
 	$(PIP) install --editable ".[lab]"

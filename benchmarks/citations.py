@@ -1,18 +1,16 @@
-"""What citations add to the hook's run time: `python -m benchmarks.citations [--check]`.
+"""What citations add to the hook's run time: `python -m benchmarks.citations`.
 
 Whole processes with their calls of git, in two repositories that differ only in the manifest's origins.
 """
 
 from __future__ import annotations
 
-import argparse
 import subprocess
-import sys
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
-from benchmarks.waiting import check
+from benchmarks.waiting import check, describe_aim
 
 CITATIONS = 25
 FUNCTIONS_PER_FILE = 60
@@ -135,9 +133,6 @@ def rows(cited: Path, plain: Path) -> Iterator[tuple[str, float, float, float]]:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--check", action="store_true", help="fail if an aim is missed")
-    options = parser.parse_args()
     with tempfile.TemporaryDirectory() as name:
         cited = Path(name, "cited")
         plain = Path(name, "plain")
@@ -149,9 +144,8 @@ def main() -> None:
         results.append(large_file_row(Path(name, "large"), Path(name, "large-plain")))
     print("| run | seconds | without citations | ratio | aim |\n|---|--:|--:|--:|---|")
     for title, seconds, baseline, aim in results:
-        verdict = "met" if seconds / baseline <= aim else "**missed**"
-        print(f"| {title} | {seconds:.2f} | {baseline:.2f} | {seconds / baseline:.2f}x | {aim}x, {verdict} |")
-    sys.exit(options.check and any(seconds / baseline > aim for _, seconds, baseline, aim in results))
+        ratio = seconds / baseline
+        print(f"| {title} | {seconds:.2f} | {baseline:.2f} | {ratio:.2f}x | {describe_aim(ratio, aim)} |")
 
 
 if __name__ == "__main__":

@@ -16,7 +16,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from benchmarks.repository import write_repository
-from benchmarks.waiting import TODAY, check
+from benchmarks.waiting import TODAY, check, describe_aim
 from tools.wheel import ROOT, build_wheel
 
 SOURCES = ("--from", "auto", "--objective", "99.9%")
@@ -82,10 +82,7 @@ def main() -> None:
     cold = next(iter(least.values()))
     print("| run | seconds | ratio | aim |\n|---|--:|--:|---|")
     for (title, aim), seconds in least.items():
-        verdict = ""
-        if aim is not None:
-            verdict = f"{aim}x, {'met' if seconds / cold <= aim else '**missed**'}"
-        print(f"| {title} | {seconds:.1f} | {seconds / cold:.2f}x | {verdict} |")
+        print(f"| {title} | {seconds:.1f} | {seconds / cold:.2f}x | {describe_aim(seconds / cold, aim)} |")
 
 
 if __name__ == "__main__":

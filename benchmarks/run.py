@@ -1,4 +1,4 @@
-"""Measure archlint against other tools and against reading alone: `python -m benchmarks.run [--check]`.
+"""Measure archlint against other tools and against reading alone: `python -m benchmarks.run`.
 
 Everything is measured in one run, from a wheel in an environment of its own (an editable install slows every
 start of Python down), interleaved, as whole processes; medians are printed as a markdown table. Every run has
@@ -206,20 +206,18 @@ def table(timings: Sequence[Timing], base: str) -> str:
     return "\n".join(rows)
 
 
-def judge(wanted: Iterable[Aim], timings: Iterable[Timing]) -> tuple[str, bool]:
+def table_of_aims(wanted: Iterable[Aim], timings: Iterable[Timing]) -> str:
     medians = {(timing.case.name, timing.case.services): timing.median for timing in timings}
     rows = ["| aim | at most | measured | |", "|---|--:|--:|---|"]
-    met = True
     for aim in wanted:
         ratio = medians[aim.over] / medians[aim.under]
-        met = met and ratio <= aim.limit
         verdict = "met" if ratio <= aim.limit else "**missed**"
         rows.append(f"| {aim.text} | {aim.limit:g}x | {ratio:.2f}x | {verdict} |")
-    return "\n".join(rows), met
+    return "\n".join(rows)
 
 
-def run(sizes: tuple[int, int, int], rounds: tuple[int, int]) -> tuple[str, bool]:
-    """The report, and whether every aim is met; `rounds` of the cold start and of the large files."""
+def run(sizes: tuple[int, int, int], rounds: tuple[int, int]) -> str:
+    """Return the report. `rounds` are those of the cold start and of the large files."""
     cold, middle, large = sizes
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
@@ -239,23 +237,21 @@ def run(sizes: tuple[int, int, int], rounds: tuple[int, int]) -> tuple[str, bool
         for size in (middle, large):
             parts.append(f"{size:,} services ({files[size].stat().st_size / 1e6:.2f} MB):")
             parts.append(table([timing for timing in scaled if timing.case.services == size], SCAN_ONLY))
-    verdict, met = judge(aims(*sizes), starts + ordinary + scaled)
-    return "\n\n".join([*parts, verdict]), met
+    return "\n\n".join([*parts, table_of_aims(aims(*sizes), starts + ordinary + scaled)])
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description="measure archlint from a wheel")
-    parser.add_argument("--check", action="store_true", help="exit 1 where an aim is missed")
     parser.add_argument("--smoke", action="store_true", help="small files, one round: does it run at all?")
     options = parser.parse_args()
     sizes, rounds = ((10, 20, 50), (1, 1)) if options.smoke else ((10, 1_000, 10_000), (15, 5))
     try:
-        report, met = run(sizes, rounds)
+        report = run(sizes, rounds)
     except BenchmarkError as error:
         print(error, file=sys.stderr)
         return 1
     print(report)
-    return 0 if met or not options.check else 1
+    return 0
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""The gate among many teams: `python -m benchmarks.teams [--check]`.
+"""The gate among many teams: `python -m benchmarks.teams`.
 
 First, 300 copies of which 5 are linked, against those 5 alone; both runs must report the same. Then 150 copies that
 all call one login service, against a run without `others`. Processor time of whole processes, without a cache.
@@ -13,7 +13,7 @@ from pathlib import Path
 
 from benchmarks.company import manifest, name_of
 from benchmarks.gate import commit
-from benchmarks.waiting import check
+from benchmarks.waiting import check, describe_aim
 
 COPIES, LINKED = 300, 5
 ROUNDS = 3
@@ -89,32 +89,33 @@ def write_callers(place: Path) -> Path:
     return own
 
 
-def measure_among_callers(own: Path, change: str) -> float:
-    """Print the seconds of the gate without and with the other callers, and return their ratio."""
+def measure_among_callers(own: Path) -> tuple[float, float]:
+    """Return the seconds of the gate without the other callers, and with them."""
     alone = ("--new-since", "HEAD", "--no-cache")
     rounds = [(check(own, *alone), check(own, *alone, "--others", "../callers")) for _ in range(ROUNDS)]
-    without, among = (min(runs[side].processor for runs in rounds) for side in (0, 1))
-    print(f"{change}: {without:.2f} s alone, {among:.2f} s with {CALLERS} linked copies: {among / without:.2f}x")
-    return among / without
+    return min(without.processor for without, _ in rounds), min(among.processor for _, among in rounds)
 
 
-def main() -> int:
-    misses = 0
+def print_row(title: str, baseline: float, seconds: float, aim: float | None) -> None:
+    ratio = seconds / baseline
+    print(f"| {title} | {seconds:.2f} | {ratio:.2f}x | {describe_aim(ratio, aim)} |", flush=True)
+
+
+def main() -> None:
+    print("| run | seconds | ratio | aim |\n|---|--:|--:|---|")
     with tempfile.TemporaryDirectory() as place:
         caller = write_callers(Path(place))
+        among_callers = f"with {CALLERS} linked copies, against none"
         (caller / "README.md").write_text("# The shop\n", "utf-8")
-        misses += measure_among_callers(caller, "an edit of the README") > README_AIM
+        print_row(f"an edit of the README {among_callers}", *measure_among_callers(caller), README_AIM)
         (caller / "archlint.yaml").write_text(CALLER.replace("NAME", "shop").replace("100/s", "110/s"), "utf-8")
-        measure_among_callers(caller, "an edit of the manifest")
+        print_row(f"an edit of the manifest {among_callers}", *measure_among_callers(caller), None)
         own = write_teams(Path(place))
         text = (own / "archlint.yaml").read_text("utf-8")
         for name, peak in CHANGES.items():
             (own / "archlint.yaml").write_text(text.replace("peak: 100/s", peak), "utf-8")
-            alone, among = measure(own)
-            misses += among > AIM * alone
-            print(f"{name}: {alone:.2f} s with {LINKED} copies, {among:.2f} s with {COPIES}: {among / alone:.2f}x")
-    return 1 if misses and "--check" in sys.argv else 0
+            print_row(f"{name} with {COPIES} copies, against {LINKED}", *measure(own), AIM)
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

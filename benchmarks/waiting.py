@@ -1,4 +1,4 @@
-"""How long a commit waits in a company of many manifests: `python -m benchmarks.waiting [SYSTEMS] [--check]`.
+"""How long a commit waits in a company of many manifests: `python -m benchmarks.waiting [SYSTEMS]`.
 
 Whole processes, with a cache of their own. Times are the processor's; a run on two cores is measured by the clock,
 so that row needs an idle machine. The last report from the cache must equal that of a run without it.
@@ -15,6 +15,7 @@ import sys
 import tempfile
 import time
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
 import yaml
@@ -32,11 +33,14 @@ class Measured:
     output: bytes
 
 
-def check(folder: Path, *options: str, cores: int = 1) -> Measured:
-    def pin() -> None:
-        if hasattr(os, "sched_setaffinity"):
-            os.sched_setaffinity(0, sorted(os.sched_getaffinity(0))[:cores])
+def pin_to_cores(count: int = 1) -> None:
+    """Restrict this process to its first cores, if the platform can."""
+    if hasattr(os, "sched_setaffinity"):
+        os.sched_setaffinity(0, sorted(os.sched_getaffinity(0))[:count])
 
+
+def check(folder: Path, *options: str, cores: int = 1) -> Measured:
+    pin = partial(pin_to_cores, cores)
     command = [sys.executable, "-m", "archlint", "check", "--today", str(TODAY), "--exit-zero", *options]
     environment = {**os.environ, "XDG_CACHE_HOME": str(folder.parent / "cache"), "ARCHLINT_NO_CACHE": ""}
     used = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
@@ -80,18 +84,23 @@ def rows(systems: int, folder: Path) -> list[tuple[str, float, float, float | No
     ]
 
 
-def main() -> int:
+def describe_aim(ratio: float, aim: float | None) -> str:
+    """Return a text such as `1.5x, met`, or "" without an aim."""
+    if aim is None:
+        return ""
+    return f"{aim}x, {'met' if ratio <= aim else '**missed**'}"
+
+
+def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("systems", nargs="?", type=int, default=300)
-    parser.add_argument("--check", action="store_true", help="fail where an aim is missed")
     arguments = parser.parse_args()
     with tempfile.TemporaryDirectory() as temporary:
         measured = rows(arguments.systems, Path(temporary, "company"))
     print(f"| company of {arguments.systems} | seconds | ratio | aim |\n|---|--:|--:|--:|")
     for name, seconds, base, aim in measured:
-        print(f"| {name} | {seconds:.1f} | {seconds / base:.2f}x | {f'{aim}x' if aim else ''} |")
-    return int(arguments.check and any(aim and seconds / base > aim for _, seconds, base, aim in measured))
+        print(f"| {name} | {seconds:.1f} | {seconds / base:.2f}x | {describe_aim(seconds / base, aim)} |")
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

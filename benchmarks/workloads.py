@@ -1,4 +1,4 @@
-"""Large runs and cliffs, on one core and without the cache: `python -m benchmarks.workloads [--tenth] [--check]`.
+"""Large runs and cliffs, on one core and without the cache: `python -m benchmarks.workloads [--tenth]`.
 
 Whole processes, in the processor's time. "Events" is the time to iterate libyaml's events over the same files.
 """
@@ -6,7 +6,6 @@ Whole processes, in the processor's time. "Events" is the time to iterate libyam
 from __future__ import annotations
 
 import argparse
-import sys
 import tempfile
 from collections.abc import Iterator, Mapping
 from pathlib import Path
@@ -15,7 +14,7 @@ from benchmarks.cliffs import cached, priced, ring_of_copies, tangled
 from benchmarks.company import write_company
 from benchmarks.generate import manifest
 from benchmarks.shapes import seconds
-from benchmarks.waiting import check, events
+from benchmarks.waiting import check, describe_aim, events
 
 Row = tuple[str, float, float, float | None]
 """What was run, its seconds, the seconds that it is compared with, and the aim."""
@@ -66,19 +65,15 @@ def rows(root: Path, part: int) -> Iterator[Row]:
     )
 
 
-def main() -> int:
+def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--tenth", action="store_true", help="a tenth of each size: does it run at all?")
-    parser.add_argument("--check", action="store_true", help="fail where an aim is missed")
     arguments = parser.parse_args()
-    missed = False
     print("| run | seconds | ratio | aim |\n|---|--:|--:|--:|")
     with tempfile.TemporaryDirectory() as temporary:
         for name, taken, base, aim in rows(Path(temporary), 10 if arguments.tenth else 1):
-            print(f"| {name} | {taken:.1f} | {taken / base:.1f}x | {f'{aim}x' if aim else ''} |", flush=True)
-            missed = missed or (aim is not None and taken / base > aim)
-    return int(arguments.check and missed)
+            print(f"| {name} | {taken:.1f} | {taken / base:.1f}x | {describe_aim(taken / base, aim)} |", flush=True)
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

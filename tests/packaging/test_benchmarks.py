@@ -6,6 +6,7 @@ import datetime
 import json
 import subprocess
 import sys
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -14,10 +15,10 @@ import yaml
 from archlint.cli.main import main
 from archlint.engine.session import Request, run
 from archlint.manifest.loading import load
-from benchmarks import citations, productions
+from benchmarks import citations, productions, slowdown
 from benchmarks.gate import GATE, edit
 from benchmarks.generate import TODAY
-from benchmarks.run import ORDINARY, ORDINARY_SERVICES
+from benchmarks.run import ORDINARY, ORDINARY_SERVICES, BenchmarkError
 from benchmarks.shape_manifests import SHAPES
 from benchmarks.shapes import ALL_SHAPES, FORMATS
 from benchmarks.waiting import check
@@ -122,3 +123,51 @@ def test_the_cases_with_citations_pass_or_block_as_without_them(tmp_path: Path) 
             citations.apply(change, folder)
             have_findings.append(b"PRM070" in check(folder, *citations.GATE).output)
     assert have_findings == [False, False, False, False, True, True]
+
+
+@pytest.mark.parametrize(
+    ("ratios", "options", "exit_code"),
+    [
+        ([1.06, 1.06, 1.0], ["--check"], 1),
+        ([1.04, 1.04, 1.5], ["--check"], 0),
+        ([0.5, 0.5, 0.5], ["--check"], 0),
+        ([1.06, 1.06, 1.0], [], 0),
+    ],
+)
+def test_check_fails_if_the_median_of_one_workload_is_over_5_percent_slower(ratios, options, exit_code, monkeypatch):
+    by_workload = iter([[1.0], ratios])
+    monkeypatch.setattr(slowdown, "measure_ratios", lambda *_: next(by_workload, [1.0]))
+    monkeypatch.setattr(slowdown, "resolve_commit", lambda name: name)
+    monkeypatch.setattr(slowdown, "checkout", lambda _, folder: folder)
+    monkeypatch.setattr(slowdown, "environment", lambda folder, *_: folder)
+    assert slowdown.main([*options, "main"]) == exit_code
+
+
+def test_a_commit_that_git_does_not_have_is_an_error(capsys) -> None:
+    assert slowdown.main(["--check", "no-such-commit"]) == 2
+    assert "no-such-commit" in capsys.readouterr().err
+
+
+def test_a_program_that_fails_does_not_count_as_fast() -> None:
+    workload = slowdown.Workload("nothing", (), lambda _: None, rounds=1)
+    with pytest.raises(BenchmarkError, match="out of order"):
+        slowdown.measure_ratios(
+            workload, [sys.executable, "-c", "pass"], [sys.executable, "-c", "exit('out of order')"]
+        )
+
+
+def test_each_round_has_a_new_edit_and_each_program_keeps_its_cache(tmp_path: Path) -> None:
+    log = tmp_path / "log"
+    script = f'printf "$0$(cat edit) " >> "$XDG_CACHE_HOME/seen"; cp "$XDG_CACHE_HOME/seen" "{log}-$0"'
+    workload = slowdown.Workload(
+        "edits", (), lambda _: None, rounds=2, edit=lambda folder, number: (folder / "edit").write_text(str(number))
+    )
+    assert len(slowdown.measure_ratios(workload, ["sh", "-c", script, "a"], ["sh", "-c", script, "b"])) == 2
+    assert [Path(f"{log}-{side}").read_text() for side in "ab"] == ["a1 a2 a3 ", "b1 b2 b3 "]
+
+
+@pytest.mark.tier("all")
+@pytest.mark.parametrize("workload", slowdown.WORKLOADS, ids=lambda workload: workload.name)
+def test_each_workload_of_the_comparison_runs(workload: slowdown.Workload) -> None:
+    program = [sys.executable, "-m", "archlint"]
+    assert len(slowdown.measure_ratios(replace(workload, rounds=1), program, program)) == 1
