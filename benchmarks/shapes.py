@@ -38,16 +38,22 @@ class Growth:
         return self.large / self.small
 
 
+def wait_for_seconds(process: subprocess.Popen[bytes]) -> float:
+    """Wait for the process, and return the CPU time of it and its children."""
+    _, status, usage = os.wait4(process.pid, 0)
+    process.returncode = os.waitstatus_to_exitcode(status)
+    return usage.ru_utime + usage.ru_stime
+
+
 def seconds(file: Path, *arguments: str) -> float:
     """Of one run. Raises RuntimeError where it ends otherwise than clean or with findings."""
     command = [sys.executable, "-m", "archlint", *arguments, str(file), "--today", TODAY]
     with open(os.devnull, "wb") as nowhere:
         process = subprocess.Popen(command, stdout=nowhere, cwd=ROOT)
-        _, status, usage = os.wait4(process.pid, 0)
-    process.returncode = os.waitstatus_to_exitcode(status)
+        taken = wait_for_seconds(process)
     if process.returncode not in (0, 1):
         raise RuntimeError(f"{file.name}: exit code {process.returncode}")
-    return usage.ru_utime + usage.ru_stime
+    return taken
 
 
 def measure(shape: str, services: int, rounds: int, folder: Path) -> Iterator[Growth]:

@@ -23,6 +23,7 @@ from benchmarks.gate import GATE, RELEASE, commit
 from benchmarks.generate import TODAY, manifest
 from benchmarks.repository import write_repository
 from benchmarks.run import ORDINARY, BenchmarkError, environment
+from benchmarks.shapes import wait_for_seconds
 from benchmarks.waiting import pin_to_cores
 from tools.wheel import ROOT
 
@@ -83,17 +84,10 @@ def _start(command: Sequence[str], folder: Path, scratch: Path) -> subprocess.Po
         )
 
 
-def _wait_for_seconds(process: subprocess.Popen[bytes]) -> float:
-    """Wait for the process, and return the CPU time of it and its children."""
-    _, status, usage = os.wait4(process.pid, 0)
-    process.returncode = os.waitstatus_to_exitcode(status)
-    return usage.ru_utime + usage.ru_stime
-
-
 def _run_together(commands: Sequence[Sequence[str]], folder: Path, scratches: Sequence[Path]) -> list[float]:
     """Return the CPU time of each command. Raises BenchmarkError if one fails, because a crash is fast."""
     processes = [_start(command, folder, scratch) for command, scratch in zip(commands, scratches, strict=True)]
-    seconds = list(map(_wait_for_seconds, processes))
+    seconds = list(map(wait_for_seconds, processes))
     for process, command, scratch in zip(processes, commands, scratches, strict=True):
         if process.returncode != 0:
             errors = (scratch / "errors").read_text("utf-8", errors="replace")
