@@ -37,7 +37,7 @@ def _screen(archlint: str) -> str:
 
 
 def _comment(archlint: str) -> str:
-    """Return the comment on a pull request that adds the retries of the first example, as a quotation."""
+    """Return the visible part of the comment on a change that adds the first example's retries, as a quotation."""
     text = (PAYMENTS / "archlint.yaml").read_text(encoding="utf-8")
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
@@ -47,6 +47,7 @@ def _comment(archlint: str) -> str:
         (folder / "archlint.yaml").write_text(text, encoding="utf-8")
         options = "--new-since main --fail-on warning --format markdown"
         comment = "\n\n".join(_paragraphs(archlint, "check", *options.split(), folder=folder))
+    comment = comment.partition("\n\n<details>")[0]
     return "".join(f"> {line}".rstrip() + "\n" for line in comment.splitlines())
 
 
@@ -58,7 +59,7 @@ def _cut_code(archlint: str) -> str:
             _paragraphs(*GIT, *step.split(), folder=folder)
         code = folder / "pay.py"
         code.write_text(re.sub(".*Idempotency-Key.*\n", "", code.read_text(encoding="utf-8")), encoding="utf-8")
-        finding = _paragraphs(archlint, "check", "--new-since", "main", folder=folder)[0]
+        finding = _paragraphs(archlint, "check", "--new-since", "main", "--fail-on", "warning", folder=folder)[0]
     return finding.partition("  Fix:")[0]
 
 

@@ -119,6 +119,7 @@ def _files_named_in(report: Report, request: Request) -> Iterator[str]:
     if report.since is not None:
         yield from (verdict.file for verdict in report.since.files)
         yield from (edit.file for edit in report.since.named_edits)
+        yield from (caution.file for caution in report.since.cautions)
     # A deleted manifest isn't among the sources, but its edits are reported.
     changed = request.revision.changed if request.revision else ()
     yield from (shown_path(path) for path in changed if is_manifest(os.path.basename(path)))

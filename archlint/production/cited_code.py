@@ -15,11 +15,15 @@ Protection = Literal["verified", "watched", "contradicted", "lost"]
 
 @dataclass(frozen=True, slots=True)
 class Stake:
-    """The worst new finding that a trial shows. `message` is empty if it may quote a secret."""
+    """The worst new finding that a trial shows. `message` is empty if it may quote a secret.
+
+    If it is about repeated work, `duplicate` is a clause that says what may happen twice.
+    """
 
     code: str
     severity: str
     message: str
+    duplicate: str = ""
 
 
 @dataclass(frozen=True, slots=True)

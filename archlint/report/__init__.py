@@ -30,6 +30,11 @@ FORMATS: dict[str, str] = {
 
 TEXT_FORMATS = ("text", "full", "concise", "grouped")
 STATISTICS = "archlint.report.findings.statistics"
+_FORMATS_FOR_CHANGES = {
+    "text": "archlint.report.findings.gate_text",
+    "markdown": "archlint.report.findings.gate_comment",
+}
+"""With `--new-since`, these formats are organised by edit."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,7 +66,8 @@ def render(report: Report, format: str, options: RenderOptions) -> str:
 
     Raises KeyError for an unknown format.
     """
-    module = STATISTICS if options.statistics and format in TEXT_FORMATS else FORMATS[format]
+    modules = FORMATS if report.since is None else FORMATS | _FORMATS_FOR_CHANGES
+    module = STATISTICS if options.statistics and format in TEXT_FORMATS else modules[format]
     # Formats for people merge a component's "can't verify" findings into one.
     if module != STATISTICS and format in (*TEXT_FORMATS, "markdown"):
         from archlint.report.findings.strict_warnings import with_unproven_joined

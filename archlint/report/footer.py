@@ -60,9 +60,10 @@ def _change_lines(report: Report) -> list[str]:
     if report.since is None:
         return []
     from archlint.report.findings.changed_files import unchecked_file_lines, unused_lines
-    from archlint.report.findings.gate_summary import change_lines, headline
+    from archlint.report.findings.gate_summary import change_lines, code_lines, headline
 
     return [
+        *code_lines(report, lists_all=True),
         *change_lines(report, report.since),
         *unused_lines(report),
         *unchecked_file_lines(report),
@@ -107,6 +108,13 @@ def other_system_lines(report: Report) -> Iterator[str]:
         teams = listed_names(sorted({risk.owner or risk.accepted_in for risk in risks}), most=4)
         systems = listed_names(sorted({risk.system for risk in risks}), most=4)
         yield f"{teams} accepted {counted(len(risks), 'risk')} in {systems} (see `archlint check --show-accepted`)."
+
+
+def system_caveat_lines(report: Report) -> Iterator[str]:
+    """Yield the lines on other teams' systems that were not read, or whose copy is old or incomplete."""
+    if with_notes := [f"'{system.name}' ({system.note})" for system in report.other_systems if system.note]:
+        yield f"Other systems read: {listed(with_notes)}."
+    yield from unread_system_lines(report)
 
 
 def unread_system_lines(report: Report) -> Iterator[str]:

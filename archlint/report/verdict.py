@@ -59,7 +59,9 @@ def verdict_of(report: Report, fail_on: str) -> Verdict:
     if report.since is None and unread:
         paths = visible(listed(sorted(unread), most=_UNREAD_PATHS_NAMED))
         return Verdict("incomplete", remark=f"Not fully read: {paths}. {remark}".rstrip())
-    return Verdict(NEEDS_REVIEW if _needs_review(report) else PASSED, remark=remark)
+    if _needs_review(report):
+        return Verdict(NEEDS_REVIEW, remark=f"The change can be merged. {remark}".rstrip())
+    return Verdict(PASSED, remark=remark)
 
 
 def _needs_review(report: Report) -> bool:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.fix import Alternative, Fix
-from archlint.phrases import listed, listed_fields
+from archlint.phrases import listed, listed_fields, upper_first
 from archlint.plugin import WARNING, Trait, check, show
 from archlint.production.blind_spots import how_to_paste
 from archlint.production.cited_code import ChangedCode, UncitedPayment
@@ -78,21 +78,20 @@ def cited_code_changed(code: ChangedCode) -> Iterator[FileFinding]:
     values = listed(code.values)
     edit = "changes from {} to {}".format(*code.numbers) if code.numbers else _EDITS[code.edit]
     old_value = "another value" if code.edit == "replaced" else "it"
-    # This is the finding that would appear if the declared value no longer held.
-    risk = code.stake
-    consequence = f". {risk.message}" if risk.message else ""
-    summary = f"the code for {values} {edit}"
-    problem = f"The code for {values} {edit}, but the manifest still declares {old_value}"
-    if code.happening:
-        summary = code.happening
-        problem = f"{code.happening.capitalize()}, but the manifest still declares {values}"
-    yield FileFinding(
-        at=code.at,
-        summary=summary,
-        message=f"{problem} ({', '.join(code.declared_at)}). "
-        f"If it no longer holds: {risk.code} ({risk.severity}){consequence}",
-        remedy=_ways_to_match(code),
-    )
+    summary = code.happening or f"the code for {values} {edit}"
+    declared = values if code.happening else old_value
+    problem = f"{upper_first(summary)}, but the manifest still declares {declared} ({', '.join(code.declared_at)})"
+    yield FileFinding(at=code.at, summary=summary, message=problem + _consequence(code), remedy=_ways_to_match(code))
+
+
+def _consequence(code: ChangedCode) -> str:
+    """Return the sentence, with its leading period, on what happens if the declared value no longer holds."""
+    stake = code.stake
+    if stake.duplicate and not code.numbers:
+        return f". {upper_first(stake.duplicate)}" if code.happening else f". Without it, {stake.duplicate}"
+    if not stake.message:
+        return ". This adds a risk"
+    return f". {stake.message}" if code.numbers else f". If it no longer holds: {stake.message}"
 
 
 def _ways_to_match(code: ChangedCode) -> Fix:
@@ -103,8 +102,8 @@ def _ways_to_match(code: ChangedCode) -> Fix:
     return Fix(
         (
             Alternative("Restore the code."),
-            Alternative(f"If it no longer holds, {update}."),
             Alternative(f"{condition} {how_to_paste(code.origin_lines)}."),
+            Alternative(f"If it no longer holds, {update}."),  # last, because reports show it as the way to accept
         )
     )
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+from archlint.production.charts import KNOWN_CHART
 from archlint.production.defaults import default_of
 from archlint.production.identity import Address
 from archlint.production.parts import Part
@@ -28,6 +29,8 @@ def key_in_words(value: ValueEdit) -> str:
     """Return a short dotted name of the value: its last three keys, without `spec` and `template`."""
     if value.keys == ("spec", "replicas"):
         return str(value.after.name)  # it may be the minimum of an autoscaler
+    if value.keys[0] == KNOWN_CHART:  # archlint's record of a chart's values, in which one key has the whole path
+        return value.keys[-1]
     return ".".join([key for key in value.keys if key not in ("spec", "template")][-_KEYS_SHOWN:])
 
 

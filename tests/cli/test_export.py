@@ -174,7 +174,7 @@ def test_the_recipes_of_the_manual_publish_and_stop(company):
     company.edit("billing/archlint.yaml", "replicas: 6", "replicas: 2")
     assert run("billing", "git update-ref refs/remotes/origin/main HEAD") == 0
     assert run("billing", f"{scripts['gate'].rstrip()} -o ../report.txt") == 1
-    assert "shop/buy" in (company.root / "report.txt").read_text(encoding="utf-8")
+    assert "Affects 'shop' (owner: storefront)" in (company.root / "report.txt").read_text(encoding="utf-8")
     assert {file.name for file in company.root.glob("company/*.yaml")} == {f"{name}.archlint.yaml" for name in names}
     assert company.run("billing", "export", "-o", "../company/billing.archlint.yaml").code == 0
     assert run("billing", f"set -e\n{scripts['company']}") == 0

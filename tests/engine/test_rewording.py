@@ -129,7 +129,7 @@ def layout(report: Report) -> dict[str, object]:
 def assert_same_layout(check: Callable[[], Report]) -> None:
     # A comment is cut at a size limit. This rewording keeps each text's length, but Markdown escapes more of it.
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr("archlint.report.findings.markdown._ROOM_FOR_A_LIST", 20_000)
+        patch.setattr("archlint.report.findings.markdown.ROOM_FOR_A_LIST", 20_000)
         expected = layout(check())
         with rewording(scrambled_around_names):
             assert layout(check()) == expected

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime
 import json
+import re
 import subprocess
 import sys
 from dataclasses import replace
@@ -121,7 +122,7 @@ def test_the_cases_with_citations_pass_or_block_as_without_them(tmp_path: Path) 
     for *edits, _ in citations.CASES.values():
         for folder, change in zip(folders, edits, strict=True):
             citations.apply(change, folder)
-            have_findings.append(b"PRM070" in check(folder, *citations.GATE).output)
+            have_findings.append(bool(re.search(rb"CHG010|PRM070", check(folder, *citations.GATE).output)))
     assert have_findings == [False, False, False, False, True, True]
 
 

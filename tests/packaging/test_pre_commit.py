@@ -285,7 +285,7 @@ def test_the_hook_for_changes_stops_only_the_commit_that_adds_a_risk(user: User)
     assert (unread.returncode, "Not checked: prod.tfvars" in unread.stdout) == (0, True), unread.stdout
     stopped = shop.commit({"compose.yaml": compose.replace("4", "1")})
     assert (stopped.returncode, outcome(stopped.stdout)) == (1, "Failed"), stopped.stdout
-    assert "replicas was 4" in " ".join(stopped.stdout.split())
+    assert "changes from 4 to " in " ".join(stopped.stdout.split())
 
 
 def test_the_hook_for_changes_follows_cited_code(user: User) -> None:
@@ -295,7 +295,8 @@ def test_the_hook_for_changes_follows_cited_code(user: User) -> None:
     assert shop.commit({"pay.py": shifted}).returncode == 0
     stopped = shop.commit({"pay.py": shifted.replace(KEY, "")})
     assert (stopped.returncode, outcome(stopped.stdout)) == (1, "Failed"), stopped.stdout
-    assert "pay.py:12:1: warning CHG010" in stopped.stdout
+    assert "pay.py:12: Blocked: " in stopped.stdout
+    assert "[CHG010]" in stopped.stdout
     named = shop.commit({"pay.py": shifted.replace("key=order.id", "key=key_of(order)")})
     assert (named.returncode, "Needs review" in named.stdout) == (0, True), named.stdout
 

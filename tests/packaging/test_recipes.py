@@ -396,7 +396,7 @@ def test_a_pull_request_has_one_comment(change: Path, host: Any, machine: Machin
     assert "comment written" in run_job("github with a comment", change, there).log
     assert "comment is up to date" in run_job("github with a comment", change, there).log
     assert len(host.notes) == 2
-    assert "### archlint: failed, 1 new finding" in host.notes[1]
+    assert "### archlint: failed, 1 blocking edit" in host.notes[1]
     (change / "archlint.yaml").write_text(str(STATES["safe"]), encoding="utf-8")
     assert "comment updated" in run_job("github with a comment", change, there).log
     assert "### archlint: passed, nothing to report" in host.notes[1]
@@ -432,7 +432,7 @@ def test_a_merge_request_has_a_comment(change: Path, host: Any, machine: Machine
 
 
 @pytest.mark.parametrize(
-    ("project", "code", "said"), [("42", 0, "Reason: a trial"), ("43", 1, "failed, 1 new finding")]
+    ("project", "code", "said"), [("42", 0, "Reason: a trial"), ("43", 1, "failed, 1 blocking edit")]
 )
 def test_a_merge_request_accepts_a_risk_unless_it_is_from_a_fork(
     project: str, code: int, said: str, change: Path, host: Any, machine: Machine, tmp_path: Path

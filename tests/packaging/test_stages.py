@@ -78,7 +78,7 @@ def test_a_commit(shop: Repository) -> None:
 def test_a_merge(shop: Repository) -> None:
     merged = shop.run("git", "merge", "--no-ff", "--no-edit", "harmful").stdout
     assert outcomes(merged) == ALL_FAIL | {"archlint-changes": "Passed"}
-    assert re.search(r"Not blocking: .*LAW020", merged), "the gate names what the other branch had before"
+    assert "See `--format full`" in merged, "the gate points to what the other branch had before"
 
 
 def test_a_push_of_a_branch_that_is_not_checked_out(shop: Repository) -> None:

@@ -46,6 +46,7 @@ _TEXT_STARTS = (
     _COUNTS,
     rf"(?:accepted|not new): .+ {_CODE}|nothing differs from |(?:no finding is new|\d.* (?:accepted|fixed)) since ",
     _PASSED_CHANGE,
+    r".+:\d+: (?:Blocked|Risk|Advice|Note): ",
     r"(?:Not judged|Unused, so not compared):\s+\S(?s:.*)\)\.\n|[\d,]+ files? not judged; ",
     r"assumed: (?s:.*) (?:since|from) ",
     rf"[A-Z][\w ,]+:\s+\S+:\d+(?::\d+)?\s+{_CODE}",
@@ -66,6 +67,7 @@ _TEXT_ENDS = (
     r"(?:not evaluated|fault|Environment|Set aside|Left out as not production|Not read|Not shown):(?: |$)",
     _PASSED_CHANGE,
     r"Not judged: ",
+    r".+:\d+: (?:Advice|Note): ",
     r"checked [\d,]+ of ",
     _COUNTS,
     r"nothing differs from |no finding is new since |\d.* since |[\d,]+ files? not judged; ",
@@ -76,18 +78,20 @@ _TEXT_ENDS = (
 # The current wording. These patterns match lines after wrapping is undone.
 _CHANGE_COUNTS = (
     r"[Nn]o (?:new findings|changes) since |[\d,]+ (?:new finding|finding|existing risk|waiver|caution).* since "
+    r"|[\d,]+ (?:blocking edit|code change|places? in the code).* since |[\d,]+ open questions?; "
     r"|[\d,]+ files? not checked; |[Tt]his change relaxes the checks; "
 )
 _VERDICT = re.compile(
-    rf"(?:Passed|Failed|Incomplete): (?:{_COUNTS}|{_CHANGE_COUNTS})|No verdict: |\d[\w, ]+; no verdict: "
+    rf"(?:Passed|Failed|Incomplete|Needs review): (?:{_COUNTS}|{_CHANGE_COUNTS})|No verdict: |\d[\w, ]+; no verdict: "
     r"|Failed: (?:some checks couldn't run|a system couldn't be checked|a file is invalid and|a changed file wasn't)"
 )
 """The last line of the `text` format."""
-_DATE_AND_STATUS = re.compile(rf"{_DATED}\n(?:Passed|Failed|Incomplete|No verdict)[.:]")
+_DATE_AND_STATUS = re.compile(rf"{_DATED}\n(?:Passed|Failed|Incomplete|Needs review|No verdict)[.:]")
 """The last two lines of the other text formats."""
 _FIRST_LINE = re.compile(
     # Findings and headings
     rf".+:\d+:\d+: {_SEVERITY} (?:{_CODE}|not-shown-safe)|.+ {_CODE}\["
+    r"|.+:\d+: (?:Blocked|Risk|Advice|Note): |Questions about this change|Not blocking$|See `--format full`"
     r"|Read .+: [\d,]+ files?, |(?:For information|Missing information|File roles) \(|Other questions"
     r"|Missing information\.? [A-Z]"
     r"|No more questions|Questions may (?:follow once|be missing,) |The selected checks raise no "
@@ -100,6 +104,7 @@ _FIRST_LINE = re.compile(
     r"|Not checked[:, ]|'.+ accepted [\d,]+ risks? in |If .+ deploys to production, "
     # The verdict and its remarks
     rf"|{_VERDICT.pattern}|{_COUNTS}|{_CHANGE_COUNTS}|Use `--fail-on warning`|No service or job was found"
+    r"|The change can be merged"
     r"|(?:Warnings also fail|Any finding fails|Findings don't fail) this run|`archlint check --fix` can fix"
 )
 

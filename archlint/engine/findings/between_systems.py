@@ -82,7 +82,11 @@ def flows_through(subject: Component | Flow) -> list[Flow]:
     """Return the flows that reach the subject, those with an objective first."""
     if isinstance(subject, Flow):
         return [subject]
-    flows = dict.fromkeys(flow for component in senders(subject) for flow in component.entered_by)
+    from archlint.analysis.requests.units import units_of
+
+    units = units_of(subject.system)
+    upstream = dict.fromkeys(flow for component in senders(subject) for flow in component.entered_by)
+    flows = [flow for flow in upstream if units.reaches(flow, subject)]
     return sorted(flows, key=lambda flow: (flow.spec.slo is None, full_name(flow)))
 
 

@@ -8,6 +8,7 @@ from archlint.phrases import first_few, listed
 from archlint.records import dataclass
 
 EditKind = Literal["added", "gone", "renamed", "changed", "replaced"]
+WrittenKind = Literal["changed", "added", "gone", "renamed"]
 EffectKind = Literal["replaced", "weakened", "cut", "eased", "deleted", "raised", "measured"]
 """What an edit means, the most severe first. knowledge/manifest_edits.tsv says which field has which effect."""
 
@@ -57,6 +58,11 @@ class ListedEdit:
     """Whether `owner` already says what it is, as in `flow buy`."""
 
     @property
+    def is_not_carried_over(self) -> bool:
+        """Return whether the owner lacks a field that the element whose work it takes over had."""
+        return bool(self.former_owner and self.field) and self.after is None
+
+    @property
     def owners(self) -> str:
         """Return the owner, and how many more there are."""
         owners = self.quoted_owners or (f"'{self.owner}'",)
@@ -78,3 +84,74 @@ class ListedEdit:
         if self.before == self.after:
             return f"{subject} is still {self.after}, but `origins` now says `{self.origin}`"
         return f"{subject} changes from {self.before} to {self.after}{origin}"
+
+
+@dataclass(frozen=True, slots=True)
+class WrittenEdit:
+    """An edit of a `key`, or of its whole `owner` if the key is empty. A value that may be a secret is empty.
+
+    In a rename, `before` and `after` are the two names.
+    """
+
+    file: str
+    line: int
+    kind: WrittenKind
+    key: str = ""
+    owner: str = ""
+    """As a sentence names it, such as `'web' -> 'cards'` or `Deployment 'web'`."""
+    before: str = ""
+    after: str = ""
+    default: str = ""
+    """What applies in place of a deleted value."""
+    block: str = ""
+    """The address of the Terraform block that has the key."""
+    path: str = ""
+    """The route of the field, if a manifest sets it."""
+    is_fact: bool = False
+    """Whether the value describes production, as a load or a measurement does. Reverting it only hides a risk."""
+
+    @property
+    def can_be_reverted(self) -> bool:
+        """Return whether going back is a fix. An addition needs a fix that keeps it."""
+        return self.kind != "added" and not self.is_fact
+
+    def covers(self, file: str, path: str) -> bool:
+        """Return whether this is the edit of the field at a route of a manifest, or of a field around it."""
+        return bool(self.path) and file == self.file and f"{path}.".startswith((f"{self.path}.", f"{self.path}["))
+
+    @property
+    def full_key(self) -> str:
+        return ".".join(filter(None, (self.block, self.key)))
+
+    @property
+    def subject(self) -> str:
+        key = f"`{self.full_key}`" if self.full_key else ""
+        return " on ".join(filter(None, (key, self.owner)))
+
+    @property
+    def text(self) -> str:
+        """Return the edit in words, such as "`web.autoscaling.enabled` changes from true to false"."""
+        if self.kind == "renamed":
+            return f"'{self.before}' is renamed to '{self.after}'"
+        if self.kind == "added":
+            return f"{self.subject} is set to {self.after}" if self.after else f"{self.subject} is added"
+        if self.kind == "gone":
+            old_value = f" (was {self.before})" if self.before else ""
+            default = f", so it defaults to {self.default}" if self.default else ""
+            return f"{self.subject} is removed{old_value}{default}"
+        if not self.after:
+            return f"{self.subject} changes (was {self.before})" if self.before else f"{self.subject} changes"
+        old_value = f" from {self.before}" if self.before else ""
+        return f"{self.subject} changes{old_value} to {self.after}"
+
+
+@dataclass(frozen=True, slots=True)
+class EditGroup:
+    """The edited line that a new finding is reported under. Without a known edit, it is the finding's own line."""
+
+    file: str
+    line: int
+    neighbours: tuple[WrittenEdit, ...] = ()
+    """The adjacent edits of the same component that only weaken it further."""
+    takes_comment: bool = False
+    """Whether the line is edited, and an ignore comment can stand above it."""

@@ -8,6 +8,8 @@ from archlint.records import dataclass, replace
 
 PLACEHOLDER = "REASON"
 """The placeholder in the ignore comment that a finding suggests. It does not count as a reason."""
+THIS_EDIT = "this edit"
+"""With a colon, it starts the reason of an ignore that only accepts the edit below it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,6 +49,14 @@ class NeededIgnore:
         if not self.line or not language.is_source:
             return ""
         return "#" if "#" in language.comment_marks else "//"
+
+
+@dataclass(frozen=True, slots=True)
+class IgnoreChoice:
+    """The ignore that accepts a finding for good, and its `this edit:` form. They are equal if it has no such form."""
+
+    lasting: NeededIgnore
+    for_edit: NeededIgnore
 
 
 def merge_ignores(ignores: Sequence[NeededIgnore]) -> tuple[NeededIgnore, ...]:

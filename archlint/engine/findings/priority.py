@@ -96,13 +96,13 @@ def by_urgency(finding: ReportedFinding) -> tuple[object, ...]:
     """Return the sort key that puts the worst finding first. Exposure only orders findings of the same code."""
     # A finding that is only about the manifest comes last, unless it is an error.
     is_about_manifest = finding.harm == 0 and finding.severity < ERROR
-    badness = _kind_of_harm(finding), -finding.priority, -finding.harm, finding.is_secondary
+    badness = kind_of_harm(finding), -finding.priority, -finding.harm, finding.is_secondary
     is_reversible = Trait.IRREVERSIBLE not in finding.traits
     tie_breakers = is_reversible, -finding.dependants, finding.code, -(finding.exposure or 0), finding.order
     return is_about_manifest, -finding.severity, finding.is_doubted, *badness, *tie_breakers
 
 
-def _kind_of_harm(finding: ReportedFinding) -> _Harm:
+def kind_of_harm(finding: ReportedFinding) -> _Harm:
     """Return the category that orders a finding among those of the same severity."""
     # Mistakes come first, because a team already knows about its choices, such as one replica.
     is_over_limit = not finding.assumes and exceeds_a_limit(finding)

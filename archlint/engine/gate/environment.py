@@ -120,27 +120,39 @@ def _decided(report: Report, new_findings: NewFindings, baselines: Sequence[Base
     change = new_findings.change
     report = _with_base_fingerprints(report, change)
     suppressions = ChangeSuppressions(change)
-    # The first suppressor that fits is reported.
-    suppressors: list[Suppressor] = [suppressions, new_findings]
-    if baselines:
-        from archlint.engine.suppression.baseline_match import BaselineMatch
+    matches = _baseline_matches(baselines, report, new_findings)
+    if not any(finding.elsewhere or new_findings.is_new(finding) for finding in report.unsuppressed):
+        return _explained(suppressed(report, [*matches, suppressions, new_findings]), new_findings)
+    from archlint.engine.gate.attribution.edit_groups import EditGroups
+    from archlint.engine.gate.suppression.edit_ignores import EditIgnores
+    from archlint.engine.gate.suppression.suggested_ignores import with_needed_ignores
 
-        tree = change.context.request.tree
-        matches = [
-            BaselineMatch(baseline, report, tree, has_new_harm=new_findings.has_new_harm) for baseline in baselines
-        ]
-        suppressors = [*matches, *suppressors]
+    groups = EditGroups(report, new_findings)
+    edit_ignores = EditIgnores(groups, change, suppressions.needed_ignore)
+    # The first suppressor that fits is reported.
+    suppressors = [*matches, suppressions, edit_ignores, new_findings]
     report = suppressed(report, suppressors)
-    if change.context.request.block:
+    report = _explained(replace(report, findings=tuple(map(groups.with_group, report.findings))), new_findings)
+    if not report.summary.error and not report.summary.warning:
+        return report
+    return with_needed_ignores(report, suppressors, suppressions.needed_ignore, edit_ignores.needed_ignore)
+
+
+def _baseline_matches(baselines: Sequence[Baseline], report: Report, new_findings: NewFindings) -> list[Suppressor]:
+    if not baselines:
+        return []
+    from archlint.engine.suppression.baseline_match import BaselineMatch
+
+    tree = new_findings.change.context.request.tree
+    return [BaselineMatch(baseline, report, tree, has_new_harm=new_findings.has_new_harm) for baseline in baselines]
+
+
+def _explained(report: Report, new_findings: NewFindings) -> Report:
+    if new_findings.change.context.request.block:
         from archlint.engine.reporting.advice import with_replaced_findings
 
         report = with_replaced_findings(report)  # here, because merging keeps only one environment's subsumed findings
-    report = replace(report, findings=tuple(explained(finding, new_findings) for finding in report.findings))
-    if not report.summary.error and not report.summary.warning:
-        return report
-    from archlint.engine.gate.suppression.suggested_ignores import with_needed_ignores
-
-    return with_needed_ignores(report, suppressors, suppressions.needed_ignore)
+    return replace(report, findings=tuple(explained(finding, new_findings) for finding in report.findings))
 
 
 def _with_base_fingerprints(report: Report, change: RevisionPair) -> Report:

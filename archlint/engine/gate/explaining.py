@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from archlint.engine.findings.results import FindingRemark, with_first_remarks
 from archlint.engine.gate.deciding.reasons import documented_risks_of
 from archlint.plugin import WARNING
 from archlint.records import replace
@@ -44,4 +45,4 @@ def _with_new_harm(finding: ReportedFinding, new_findings: NewFindings) -> Repor
 
     remarks = remarks_on(new_findings.newly_affected(finding))
     edits = new_findings.change.with_edits(replace(finding, suppressed=None)).edits
-    return replace(finding, remarks=(*remarks, *finding.remarks), edits=edits)
+    return with_first_remarks(replace(finding, edits=edits), *map(FindingRemark, remarks))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 
-from archlint.engine.findings.results import ReportedFinding
+from archlint.engine.findings.results import FindingRemark, ReportedFinding, with_remarks
 from archlint.importers.importing import Imported
 from archlint.importers.selection.environments import is_standby, stage_in, words_of
 from archlint.importers.selection.repository import Repository
@@ -102,13 +102,13 @@ def lower_if_guessed(finding: ReportedFinding, guess: Guess | None, *, is_stated
         return finding
     if guess is Guess.STAND_IN and is_stated:  # the module is unread, but the files set this value themselves
         return finding
-    return replace(finding, severity=WARNING, remarks=(*finding.remarks, f"This is a guess: {guess}"))
+    return with_remarks(replace(finding, severity=WARNING), FindingRemark(f"This is a guess: {guess}"))
 
 
 def _mark_as_doubted(finding: ReportedFinding, reason: str) -> ReportedFinding:
     """Return the finding as info, with a remark on why it may not hold for production."""
-    remarks = (*finding.remarks, f"This may not apply to production: {reason}")
-    return replace(finding, severity=min(finding.severity, INFO), remarks=remarks, is_doubted=True)
+    doubted = replace(finding, severity=min(finding.severity, INFO), is_doubted=True)
+    return with_remarks(doubted, FindingRemark(f"This may not apply to production: {reason}"))
 
 
 def doubt_notes(findings: Iterable[ReportedFinding]) -> Iterator[Note]:

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.findings.results import Report, ReportedFinding
+from archlint.engine.findings.results import FindingRemark, Report, ReportedFinding, with_remarks
 from archlint.engine.registry.selection import CORE, best_selector_weight
 from archlint.engine.reporting.causes import recount_findings
 from archlint.plugin import WARNING, Check, Trait
@@ -66,8 +66,8 @@ def with_unselected_as_advice(report: Report, selectors: Sequence[str], registry
         worst = max(selected, key=lambda replaced: replaced.severity, default=None)
         if worst is None or worst.severity < min(finding.severity, WARNING):
             return replace(finding, fails_at_most=None, needed_ignores=())
-        remark = f"This isn't advice, because it also covers {worst.selector}"
-        return replace(finding, fails_at_most=worst.severity, remarks=(*finding.remarks, remark))
+        remark = f"This blocks because it includes another risk: {worst.summary or worst.message} ({worst.selector})"
+        return with_remarks(replace(finding, fails_at_most=worst.severity), FindingRemark(remark, is_detail=True))
 
     findings = tuple(map(marked, report.findings))
     return replace(report, findings=findings, summary=recount_findings(report.summary, findings))

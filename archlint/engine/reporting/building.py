@@ -382,7 +382,9 @@ def _with_file_details(reported: ReportedFinding, finding: FileFinding, check: C
     if isinstance(finding, CautionedFinding):
         first, *others = reported.alternatives
         precautions = (replace(precaution, path=reported.path) for precaution in finding.precautions)
-        reported = reported.with_alternatives([first.with_precautions(precautions), *others])
+        reported = reported.with_alternatives(
+            [replace(first, snippet=finding.snippet).with_precautions(precautions), *others]
+        )
     return replace(
         reported,
         related=tuple(RelatedPlace(other.file.name, other.place, text) for other, text in finding.related),

@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.priority import by_urgency
-from archlint.engine.findings.results import Cause, RelatedPlace, ReportedFinding, Summary
+from archlint.engine.findings.results import Cause, FindingRemark, RelatedPlace, ReportedFinding, Summary
 from archlint.manifest.field_paths import field_of, item_of, item_route, route_below
 from archlint.phrases import abridged
 from archlint.plugin import Broker, Call, Component, Consume, Element, Publish, Severity, Topic
@@ -249,7 +249,7 @@ def _with_repeats(
     related = (place_of_repeat(repeat, finding) for repeat in others[:MAX_RELATED_REPEATS])
     return replace(
         finding,
-        remarks=(*finding.remarks, *_same_cause_remarks(finding, named)),
+        remark_records=(*finding.remark_records, *map(FindingRemark, _same_cause_remarks(finding, named))),
         related=tuple(dict.fromkeys((*finding.related, *related))),
         repeats=tuple(repeats),
     )

@@ -111,7 +111,7 @@ def _redact_finding(finding: ReportedFinding, hide: Hide, hide_in_fix: Hide, hid
             replace(missing, name=hide(missing.name), fields=tuple(map(hide, missing.fields)))
             for missing in finding.missing_fields
         ),
-        remarks=tuple(map(hide, finding.remarks)),
+        remark_records=tuple(replace(remark, text=hide(remark.text)) for remark in finding.remark_records),
         quoted=tuple(text for text in finding.quoted if hide(text) == text),
         path=hide(finding.path),
         component=hide(finding.component),
@@ -138,7 +138,15 @@ def _redact_alternative(alternative: ReportedAlternative, hide: Hide, hide_in_ed
     ]
     text = hide(alternative.text)
     quoted_fields = tuple(map(hide, alternative.quoted_fields))
-    return replace(alternative, text=text, values=values, precautions=tuple(precautions), quoted_fields=quoted_fields)
+    snippet = alternative.snippet if text == alternative.text else ()  # it has the same names as the text
+    return replace(
+        alternative,
+        text=text,
+        values=values,
+        precautions=tuple(precautions),
+        quoted_fields=quoted_fields,
+        snippet=snippet,
+    )
 
 
 def redact_assumptions(texts: Iterable[str], systems: Iterable[System]) -> tuple[str, ...]:

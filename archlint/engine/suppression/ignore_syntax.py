@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
+from archlint.engine.findings.needed_ignores import THIS_EDIT
 from archlint.engine.findings.results import ReportedFinding
 from archlint.engine.suppression.targets import shortened
 from archlint.manifest.text.comments import MARK
@@ -13,6 +14,7 @@ from archlint.system.suppressions import Mistake
 
 _DIRECTIVE = re.compile(r"ignore\[([^\[\]]*)\](.*)")
 _SYNTAX_REMEDY = "Write `# archlint: ignore[CODE, ...] reason`."
+_FOR_EDIT = re.compile(rf"(?i){THIS_EDIT}[ \t]*:[ \t]*")
 _SEPARATORS = " \t:;,-–—"
 _IN_ANY_LANGUAGE = re.compile(r"(?<!\S)(?:#|//|(?:\{\{(?:- )?)?/\*)[ \t]*+archlint:[ \t]*+(ignore\[.*)")
 _END_OF_COMMENT = re.compile(r"\*/(?: -)?(?:\}\})?\Z")
@@ -26,6 +28,8 @@ class ParsedIgnore:
     names: tuple[str, ...] = ()
     reason: str = ""
     mistake: Mistake | None = None
+    is_for_edit: bool = False
+    """Whether it says `this edit:`, which isn't part of the reason."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,6 +41,7 @@ class WrittenIgnore:
     reason: str
     line: int
     acts_on: int
+    is_for_edit: bool = False
 
     def is_for(self, finding: ReportedFinding) -> bool:
         """Return whether it names the check of the finding."""
@@ -59,7 +64,10 @@ def parse_ignore(text: str, mark: str = MARK) -> ParsedIgnore:
     if after_brackets.startswith("[") or MARK in after_brackets:
         message = f"`{shortened(text)}` has more than one ignore"
         return ParsedIgnore(mistake=Mistake(message, "List all checks in one pair of brackets."))
-    return ParsedIgnore(names, after_brackets.lstrip(_SEPARATORS))
+    reason = after_brackets.lstrip(_SEPARATORS)
+    if scope := _FOR_EDIT.match(reason):
+        return ParsedIgnore(names, reason[scope.end() :], is_for_edit=True)
+    return ParsedIgnore(names, reason)
 
 
 def written_ignores(lines: Sequence[str]) -> Iterator[WrittenIgnore]:
@@ -74,7 +82,7 @@ def written_ignores(lines: Sequence[str]) -> Iterator[WrittenIgnore]:
             acts_on = number
             while acts_on <= len(lines) and _is_blank_or_comment(lines[acts_on - 1]):
                 acts_on += 1
-            yield WrittenIgnore(match[0], parsed.names, parsed.reason, number, acts_on)
+            yield WrittenIgnore(match[0], parsed.names, parsed.reason, number, acts_on, parsed.is_for_edit)
 
 
 def _is_blank_or_comment(line: str) -> bool:

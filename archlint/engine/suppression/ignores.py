@@ -216,6 +216,8 @@ class Ignores:
             mistakes=tuple([parsed.mistake, *mistakes] if parsed.mistake else mistakes),
         )
 
+        if parsed.is_for_edit:  # only the gate applies it, and only in the change that adds it
+            return ignore
         file = text.system.document.name
         for ignored in self._valid_names(ignore, comment, resolved):
             self._names_by_line.setdefault((file, line), []).append(ignored)

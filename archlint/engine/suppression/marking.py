@@ -34,10 +34,7 @@ def suppressed(report: Report, suppressors: Sequence[Suppressor]) -> Report:
         return report
     unmarked = report.with_subsumed
     marked = [_mark_if_suppressed(finding, suppressors) for finding in unmarked]
-    # Only ignores and waivers extend to findings with the same cause. A baseline doesn't cover new components.
-    accepted = [
-        new for old, new in zip(unmarked, marked, strict=True) if new is not old and _is_accepted_in_writing(new)
-    ]
+    accepted = [new for old, new in zip(unmarked, marked, strict=True) if new is not old and _extends_to_cause(new)]
     if accepted:
         from archlint.engine.suppression.one_cause import AcceptedCauses
 
@@ -106,6 +103,12 @@ def _uncovered_findings(
 def _is_accepted_in_writing(finding: ReportedFinding) -> bool:
     """Return whether an inline ignore or a waiver suppresses the finding."""
     return finding.suppressed is not None and finding.suppressed.by in ("inline", "waiver")
+
+
+def _extends_to_cause(finding: ReportedFinding) -> bool:
+    """Return whether the finding's suppression may also cover other findings with its cause."""
+    # A baseline doesn't cover new components, and an ignore for one edit doesn't cover other edits.
+    return finding.suppressed is not None and not finding.suppressed.is_for_edit and _is_accepted_in_writing(finding)
 
 
 def _mark_if_suppressed(finding: ReportedFinding, suppressors: Sequence[Suppressor]) -> ReportedFinding:

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.between_systems import owner_of, subject_of
 from archlint.engine.findings.other_systems import ACCEPTED, AcceptedRisk
+from archlint.engine.findings.results import FindingRemark, with_remarks
 from archlint.engine.reporting.building import system_name_in
 from archlint.engine.teams.moving import is_their_own_matter
 from archlint.engine.teams.own_suppressions import OwnAcceptances
@@ -127,4 +128,4 @@ def _with_remarks(findings: Iterable[ReportedFinding], risks: Iterable[AcceptedR
         remarks.setdefault((risk.check, risk.system, risk.path), []).append(risk.text.removesuffix("."))
     for finding in findings:
         added = () if finding.suppressed else remarks.get((finding.code, finding.system, finding.path), ())
-        yield replace(finding, remarks=(*finding.remarks, *added)) if added else finding
+        yield with_remarks(finding, *(FindingRemark(text, is_detail=True) for text in added))

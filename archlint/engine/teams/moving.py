@@ -12,7 +12,13 @@ from archlint.engine.findings.between_systems import (
     target_in_other_system,
     users_of,
 )
-from archlint.engine.findings.results import RelatedPlace, ReportedAlternative, ReportedFinding
+from archlint.engine.findings.results import (
+    FindingRemark,
+    RelatedPlace,
+    ReportedAlternative,
+    ReportedFinding,
+    with_first_remarks,
+)
 from archlint.manifest.text.problems import Place
 from archlint.phrases import as_sentence, listed, listed_names
 from archlint.plugin import WARNING
@@ -43,7 +49,7 @@ def moved(
     place: Place,
     workspace: Workspace,
     own_files: Container[str],
-    own_fix: str = "",
+    own_fix: ReportedAlternative | None = None,
 ) -> ReportedFinding:
     """Return the finding moved to a place in the user's files, with its former place as a related one.
 
@@ -52,7 +58,8 @@ def moved(
     system = workspace.systems[finding.system]
     subject = subject_of(finding, workspace)
     name = full_name(subject) if subject else system.name
-    remark = f"This risk is in system {_with_owner(system, subject)}"
+    owned_system = _with_owner(system, subject)
+    remark = f"This risk is in system {owned_system}"
     if subject and (flows := flows_through(subject)):
         remark += f" and affects {_flows_text(flows)}"
     alternatives = _alternatives(finding, workspace, own_files, own_fix)
@@ -63,7 +70,7 @@ def moved(
         excerpt=None if file in own_files else "",
         elsewhere=name,
         related=(RelatedPlace(finding.file, finding.place, f"'{name}' is declared here"), *finding.related),
-        remarks=(remark, *finding.remarks),
+        remark_records=(FindingRemark(remark, is_detail=True, affected=(owned_system,)), *finding.remark_records),
         hint="",
         alternatives=alternatives,
         clears_when=(),
@@ -74,27 +81,31 @@ def moved(
 
 def with_other_teams(finding: ReportedFinding, workspace: Workspace, own_files: Container[str]) -> ReportedFinding:
     """Return the team's finding with the other systems that it affects, and whom to ask for a fix in their files."""
-    if any(value.file not in own_files for value in finding.advised):
-        finding = finding.with_alternatives(_alternatives(finding, workspace, own_files, own_fix="", is_own=True))
+    if any(file not in own_files for alternative in finding.alternatives for file in alternative.edited_files):
+        finding = finding.with_alternatives(_alternatives(finding, workspace, own_files, own_fix=None, is_own=True))
     remark = remark_on_other_teams(finding, workspace)
-    return replace(finding, remarks=(remark, *finding.remarks)) if remark else finding
+    return with_first_remarks(finding, remark) if remark else finding
 
 
-def remark_on_other_teams(finding: ReportedFinding, workspace: Workspace) -> str:
-    """Return the sentence that names the other systems affected by one of the team's warnings or errors, or ""."""
+def remark_on_other_teams(finding: ReportedFinding, workspace: Workspace) -> FindingRemark | None:
+    """Return the remark that names the other systems affected by one of the team's warnings or errors, if any."""
     subject = subject_of(finding, workspace)
     if not isinstance(subject, Component) or finding.severity < WARNING:
-        return ""
+        return None
     flows = flows_through(subject)
     if (target := target_in_other_system(finding, subject)) is not None:
         affected = f". This affects {_flows_text(flows)}" if flows else ""
-        return f"The target is in system {_with_owner(target.system, target)}{affected}"
+        return FindingRemark(f"The target is in system {_with_owner(target.system, target)}{affected}", is_detail=True)
     users = _users_by_system(subject, flows)
     # A system that the finding names suffers most.
     named = {related.file for related in finding.related}
     systems = sorted(users, key=lambda system: system.document.name not in named)
-    parts = [f"{_users_text(users[system])} in {_with_owner(system, users[system][0])}" for system in systems]
-    return f"This affects {listed(parts, most=_MAX_NAMED)}" if parts else ""
+    if not systems:
+        return None
+    owned_systems = {system: _with_owner(system, users[system][0]) for system in systems}
+    parts = [f"{_users_text(users[system])} in {text}" for system, text in owned_systems.items()]
+    text = f"This affects {listed(parts, most=_MAX_NAMED)}"
+    return FindingRemark(text, is_detail=True, affected=tuple(owned_systems.values()))
 
 
 def _users_by_system(subject: Component, flows: Sequence[Flow]) -> dict[System, list[Element]]:
@@ -124,48 +135,66 @@ def _users_text(elements: Sequence[Element]) -> str:
 
 
 def _alternatives(
-    finding: ReportedFinding, workspace: Workspace, own_files: Container[str], own_fix: str, is_own: bool = False
+    finding: ReportedFinding,
+    workspace: Workspace,
+    own_files: Container[str],
+    own_fix: ReportedAlternative | None,
+    is_own: bool = False,
 ) -> tuple[ReportedAlternative, ...]:
-    """Return the fixes that our team can apply, followed by one request to the other team for the rest.
+    """Return the fixes that our team can apply or start, followed by one request to the other team for the rest.
 
     `own_fix` goes first, if given. `is_own` means that the finding is in our system.
     """
-    alternatives = [ReportedAlternative(own_fix)] if own_fix else []
+    alternatives = [own_fix] if own_fix else []
     for_other_team = []
     for alternative in finding.alternatives:
+        files = alternative.edited_files
         # Advice that edits no file is for the team that has the finding.
-        can_apply = all(value.file in own_files for value in alternative.values) if alternative.values else is_own
-        if can_apply:
-            alternatives.append(replace(alternative, text=as_sentence(alternative.text), is_fragment=False))
+        has_own_part = any(file in own_files for file in files) if files else is_own
+        if has_own_part:
+            alternatives.append(_own_part(alternative, finding, workspace, own_files))
         else:
             for_other_team.append(alternative)
     if for_other_team or not finding.alternatives:
-        request = _request_to_owner(finding, for_other_team, workspace, own_files)
-        alternatives.append(
-            ReportedAlternative(request, precautions=for_other_team[0].precautions if for_other_team else ())
-        )
+        alternatives.append(_request_to_owner(finding, for_other_team, workspace))
     # The later ones follow an "Or", so they start in lower case.
     first = replace(alternatives[0], text=as_sentence(alternatives[0].text))
     return first, *(replace(later, text=_lower_first(later.text)) for later in alternatives[1:])
 
 
+def _own_part(
+    fix: ReportedAlternative, finding: ReportedFinding, workspace: Workspace, own_files: Container[str]
+) -> ReportedAlternative:
+    """Return a fix that edits our files. If it also edits another team's, it says whom to ask for that part."""
+    fix = replace(fix, text=as_sentence(fix.text), is_fragment=False)
+    their_files = [file for file in fix.edited_files if file not in own_files]
+    if not their_files:
+        return fix
+    system, owner = _system_and_owner(finding, their_files, workspace)
+    own_values = tuple(value for value in fix.values if value.file in own_files)
+    text = f"{fix.text} Ask {owner} for the change in '{system.name}'."
+    return replace(fix, text=text, values=own_values, is_manual=True)
+
+
 def _request_to_owner(
-    finding: ReportedFinding,
-    their_fixes: Sequence[ReportedAlternative],
-    workspace: Workspace,
-    own_files: Container[str],
-) -> str:
-    """Return the sentence that asks the team whose file must change, with its first alternative."""
-    # Ask the system whose file the fix edits, or else the one that has the finding.
-    edited_files = [value.file for value in their_fixes[0].values if value.file not in own_files] if their_fixes else []
-    edited_systems = (system for system in workspace.systems.values() if system.document.name in edited_files)
+    finding: ReportedFinding, their_fixes: Sequence[ReportedAlternative], workspace: Workspace
+) -> ReportedAlternative:
+    """Return the fix that asks the team whose file must change, with its first alternative."""
+    fix = their_fixes[0] if their_fixes else ReportedAlternative(finding.hint)
+    system, owner = _system_and_owner(finding, fix.edited_files, workspace)
+    advice = as_sentence(fix.text) if their_fixes else fix.text
+    start = f"Ask {owner} to change '{system.name}' first"
+    text = f"{start}: {_lower_first(advice)}" if advice else f"{start}."
+    return ReportedAlternative(text, precautions=fix.precautions)
+
+
+def _system_and_owner(finding: ReportedFinding, files: Container[str], workspace: Workspace) -> tuple[System, str]:
+    """Return the system with one of these manifests, or else the one that has the finding, and whom to ask there."""
+    edited_systems = (system for system in workspace.systems.values() if system.document.name in files)
     system = next(edited_systems, workspace.systems[finding.system])
     subject = subject_of(finding, workspace) if system.name == finding.system else None
     team = owner_of(system, subject)
-    owner = f"the owner ({team})" if team else "the owner"
-    advice = as_sentence(their_fixes[0].text) if their_fixes else finding.hint
-    start = f"Ask {owner} to change '{system.name}' first"
-    return f"{start}: {_lower_first(advice)}" if advice else f"{start}."
+    return system, f"the owner ({team})" if team else "the owner"
 
 
 def _lower_first(text: str) -> str:

@@ -65,6 +65,7 @@ def _fix_lines(choices: Sequence[Choice], options: RenderOptions, indent: str) -
     for choice in choices:
         lines = wrapped(f"{marker} {choice.text}", options.columns, indent, indent + INDENT)
         yield from (paint(line, "help", options.color) for line in lines)
+        yield from (paint(indent + INDENT * 2 + visible(line), "help", options.color) for line in choice.snippet)
         for precaution in choice.precautions:
             yield from paragraph(precaution.sentence, options, "caution", indent + INDENT)
 

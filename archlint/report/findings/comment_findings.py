@@ -1,24 +1,20 @@
-"""The findings of the `markdown` format: each with its cause, its Fix and the ignores that accept it."""
+"""The findings of the `markdown` format: each with its Fix and the ignores that accept it."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.grouping import kind_of_fix
-from archlint.engine.running.subjects import CHANGE_SUBJECTS
-from archlint.manifest.field_paths import split_route
 from archlint.phrases import counted, listed, with_full_stop
 from archlint.report.findings.comment_text import Writer, bullets, code_of, cut, first_that_fit, size_of
-from archlint.report.findings.edits import name_of, sentence_of
 from archlint.report.findings.fix_choices import CHOOSE_ONE, choices_of, shared_advice
 from archlint.report.findings.folding import fold_repeats, subjects_by_place
 from archlint.report.findings.notes import calculation
 
 if TYPE_CHECKING:
-    from archlint.engine.findings.listed_edits import ListedEdit
     from archlint.engine.findings.needed_ignores import NeededIgnore
-    from archlint.engine.findings.results import Edit, Report, ReportedFinding
+    from archlint.engine.findings.results import Report, ReportedFinding
     from archlint.report.findings.folding import Fold
 
 _ROOM_FOR_WHOLE_FINDINGS = 20_000
@@ -36,30 +32,20 @@ class Findings:
     def __init__(self, report: Report, writer: Writer) -> None:
         self._writer = writer
         self._worse = report.since.worse if report.since else frozenset()
-        self._codes_of_changes = report.codes_visiting(*CHANGE_SUBJECTS)
-        self._edits = report.since.edits if report.since else ()
-        self._edits_by_line: dict[tuple[str, int], list[ListedEdit]] = {}
-        for edit in self._edits:
-            self._edits_by_line.setdefault((edit.file, edit.line), []).append(edit)
 
-    def is_about_change(self, finding: ReportedFinding) -> bool:
-        """Return whether the finding is about an edit itself, and not about the resulting system."""
-        return finding.code in self._codes_of_changes
-
-    def blocks(self, groups: Sequence[Fold], room: int) -> tuple[list[str], set[ListedEdit]]:
-        """Return the groups in `room` characters, and the edits that they mention.
+    def blocks(self, groups: Sequence[Fold], room: int) -> list[str]:
+        """Return the groups in `room` characters.
 
         The first groups are shown in full. Further ones get a line each, and the last are counted.
         """
         blocks = list(first_that_fit(min(room, _ROOM_FOR_WHOLE_FINDINGS), map(self._full_block, groups)))
-        shown_in_full = groups[: len(blocks)]
         rest = groups[len(blocks) :]
         if lines := list(first_that_fit(room - size_of(blocks), map(self._line, rest))):
             blocks.append(f"Other findings:\n\n{bullets(lines)}")
         if left_out := len(rest) - len(lines):
             count = counted(left_out, "finding")
             blocks.append(f"{count} not shown, none more severe than these (`--format concise` lists all).")
-        return blocks, {edit for group in shown_in_full for edit in self._edits_named_by(group)}
+        return blocks
 
     def _full_block(self, group: Fold) -> str:
         """Return a finding's title and message, followed by bullets for its cause, fix, repeats and suppression."""
@@ -143,57 +129,9 @@ class Findings:
         return cut(_ROOM_FOR_IGNORES, [*sentences, *other_advice])
 
     def _cause_sentences(self, group: Fold) -> list[str]:
-        causes = list(dict.fromkeys(self._causes(group)))
-        return [f"Cause: {'; '.join(cut(_ROOM_FOR_CAUSES, causes))}."] if causes else []
-
-    def _causes(self, group: Fold) -> Iterator[str]:
-        """Yield each edit behind the group in words, unless the message says it."""
-        if self.is_about_change(group.finding):
-            return
-        line = group.finding.file, group.finding.place.line
-        for finding in (group.finding, *group.others):
-            for edit in finding.edits:
-                listed_edit = self._listed_edit(edit, finding)
-                # For a deployment file, show the edited key, because the reviewer doesn't know its field.
-                words = _as_cause(listed_edit) if listed_edit and listed_edit.is_stated else edit.words
-                place = "" if (edit.file, edit.line) == line else f" ({self._writer.place(edit.file, edit.line)})"
-                yield self._writer.text(words) + place
-
-    def _listed_edit(self, edit: Edit, finding: ReportedFinding) -> ListedEdit | None:
-        """Return the entry in the change's edit list that matches a finding's edit, or None unless exactly one does."""
-        candidates = self._edits_by_line.get((edit.file, edit.line), [])
-        names = set(split_route(edit.name))
-        tests: tuple[Callable[[ListedEdit], bool], ...] = (
-            lambda other: names.issuperset(split_route(other.field)) if other.field else other.owner == edit.name,
-            lambda other: other.before == edit.before,
-            lambda other: finding.component in (other.owner, *other.owner_names),
-            lambda other: other.path == finding.path,
-            lambda other: other.kind != "replaced",  # the result of a merge is also listed as added
-        )
-        # One line may hold several edits, so narrow them down. Skip any test that would leave none.
-        for fits in tests:
-            candidates = list(filter(fits, candidates)) or candidates
-        return candidates[0] if len(candidates) == 1 else None
-
-    def _edits_named_by(self, group: Fold) -> Iterator[ListedEdit]:
-        for finding in (group.finding, *group.others):
-            yield from filter(None, (self._listed_edit(edit, finding) for edit in finding.edits))
-            yield from self.edits_in_message(finding)
-
-    def edits_in_message(self, finding: ReportedFinding) -> Iterator[ListedEdit]:
-        """Yield the edits that a finding on a change is about: that of its field, or the removal of its component."""
-        if not self.is_about_change(finding):
-            return
-        for edit in self._edits:
-            if edit.system != finding.system:
-                continue
-            removes_element = edit.kind == "gone" and not edit.field
-            if finding.is_removed and removes_element:
-                if edit.owner == finding.component:
-                    yield edit
-            # A finding about one field's edit has that field's path as its key.
-            elif finding.key == finding.path and edit.path == finding.path:
-                yield edit
+        edits = dict.fromkeys(edit.text for finding in (group.finding, *group.others) for edit in finding.edits)
+        causes = cut(_ROOM_FOR_CAUSES, list(map(self._writer.text, edits)))
+        return [f"Changed: {'; '.join(causes)}."] if causes else []
 
     def details(self, group: Fold) -> Iterator[str]:
         """Yield a block with the finding's evidence, related places and source, if it has any."""
@@ -227,10 +165,3 @@ def _single_line_ignore(finding: ReportedFinding) -> NeededIgnore | None:
     if ignore.hidden:  # it also covers findings that only appear once this one is suppressed
         return None
     return ignore
-
-
-def _as_cause(edit: ListedEdit) -> str:
-    """Return an edit as a statement, such as "service 'fraud' was added"."""
-    if edit.field or edit.kind in ("renamed", "replaced"):
-        return sentence_of(edit)
-    return f"{name_of(edit)} was {'added' if edit.kind == 'added' else 'removed'}"

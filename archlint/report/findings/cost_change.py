@@ -21,8 +21,8 @@ def cost_lines(changes: Iterable[CostChange]) -> list[str]:
     return [*lines[:MAX_SYSTEMS], f"Costs change in {len(lines):,} systems in total (see `archlint cost`)."]
 
 
-def is_large_change(change: CostChange) -> bool:
-    """Return whether the minimum or maximum cost changes by more than `LARGE_SHARE`.
+def is_large_increase(change: CostChange) -> bool:
+    """Return whether the minimum or maximum cost rises by more than `LARGE_SHARE`.
 
     A new system also counts, as does a cost that may only have fallen because a price is now missing.
     """
@@ -31,7 +31,7 @@ def is_large_change(change: CostChange) -> bool:
     if before is None or change.is_false_saving:
         return True
     ends = ((before.least, after.least), (before.most, after.most))
-    return any(abs(new - old) > LARGE_SHARE * old for old, new in ends)
+    return any(new - old > LARGE_SHARE * old for old, new in ends)
 
 
 def _is_worth_a_line(change: CostChange) -> bool:

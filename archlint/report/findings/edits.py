@@ -11,9 +11,11 @@ from archlint.phrases import counted, listed
 
 if TYPE_CHECKING:
     from archlint.engine.findings.listed_edits import ListedEdit
-    from archlint.engine.findings.results import Report, Since
+    from archlint.engine.findings.results import Report
+    from archlint.report.findings.edit_blocks import Block
 
 _MOST_ON_SCREEN = 10
+_HOLDS_DATA = frozenset({"datastore", "broker", "topic", "system"})
 _EFFECTS = get_args(EffectKind)
 _KINDS = ("replaced", "added", "gone", "renamed", "changed")
 _VERBS = {"added": "added", "gone": "removed", "renamed": "renamed", "replaced": "replaced"}
@@ -120,21 +122,51 @@ def name_of(edit: ListedEdit) -> str:
     return edit.owners if edit.owner_has_noun else f"{_noun(edit)} {edit.owners}"
 
 
-def named_edit_lines(report: Report, since: Since) -> Iterator[str]:
-    """Yield a line for each edit that weakens, eases, deletes or replaces something, unless a finding says it."""
-    shown = (*report.unsuppressed, *report.newly_accepted)
+def edit_line(edit: ListedEdit) -> str:
+    return f"{label_of(edit)}: {sentence_of(edit)} ({edit.file}:{edit.line})."
+
+
+def needs_review(edit: ListedEdit) -> bool:
+    return removes_data(edit) or edit.kind == "replaced" or edit.effect is not None or bool(edit.unchanged_source)
+
+
+def removes_data(edit: ListedEdit) -> bool:
+    """Return whether the edit forces a replacement, or removes a whole element that holds data."""
+    return edit.effect == "replaced" or (edit.kind == "gone" and not edit.field and edit.noun in _HOLDS_DATA)
+
+
+def untold_edits(edits: Iterable[ListedEdit], report: Report, blocks: Sequence[Block]) -> list[ListedEdit]:
+    """Return the edits that no block, finding or "no longer checked" line names, the most important first."""
+    assert report.since is not None
+    in_other_lines = {edit for unchecked in report.since.no_longer_judged for edit in unchecked.edits}
     # A finding about one field's edit has that field's path as its key.
+    shown = (*report.unsuppressed, *report.newly_accepted)
     reported_paths = {finding.path for finding in shown if finding.key == finding.path}
-    in_no_longer_checked_lines = {edit for unchecked in since.no_longer_judged for edit in unchecked.edits}
-    edits = [
-        edit
-        for edit in by_importance(since.named_edits)
-        if edit.path not in reported_paths and edit not in in_no_longer_checked_lines
-    ]
-    # Replacements are never truncated, because they explain why findings were inherited.
-    replacements = [edit for edit in since.named_edits if edit.kind == "replaced"]
-    edits = [edit for edit in edits if edit.kind != "replaced"]
-    for edit in (*replacements, *edits[:_MOST_ON_SCREEN]):
-        yield f"{label_of(edit)}: {sentence_of(edit)} ({edit.file}:{edit.line})."
-    if len(edits) > _MOST_ON_SCREEN:
-        yield f"Other edits: {summary_line(edits[_MOST_ON_SCREEN:])} (`--format markdown` lists them)."
+
+    def is_told(edit: ListedEdit) -> bool:
+        if edit.kind == "replaced":  # it explains why findings were inherited
+            return False
+        return edit in in_other_lines or edit.path in reported_paths or any(_tells(block, edit) for block in blocks)
+
+    return [edit for edit in by_importance(edits) if not is_told(edit)]
+
+
+def _tells(block: Block, edit: ListedEdit) -> bool:
+    """Return whether a block is about this entry of the list."""
+    if edit.is_stated:
+        # The heading of a new element doesn't show its fields, only those that it fails to carry over.
+        around = (told for told in block.edits if told.covers(edit.file, edit.path))
+        is_in_heading = edit.is_not_carried_over and not block.is_one_line
+        return any(told.key or told.path == edit.path or is_in_heading for told in around)
+    # One key of a deployment file may set many fields of a component, and on other lines, as a Helm toggle does.
+    is_on_its_line = any((told.file, told.line) == (edit.file, edit.line) for told in block.edits)
+    return is_on_its_line or (bool(edit.field) and (edit.system, edit.owner) in block.components)
+
+
+def first_edit_lines(edits: Sequence[ListedEdit]) -> Iterator[str]:
+    """Yield a line for each replacement and for the first other edits, then one that counts the rest."""
+    replacements = [edit for edit in edits if edit.kind == "replaced"]
+    others = [edit for edit in edits if edit.kind != "replaced"]
+    yield from map(edit_line, (*replacements, *others[:_MOST_ON_SCREEN]))
+    if rest := others[_MOST_ON_SCREEN:]:
+        yield f"Other edits: {summary_line(rest)} (`--format markdown` lists them)."

@@ -9,7 +9,7 @@ from archlint.phrases import upper_first
 from archlint.records import dataclass
 
 if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
+    from archlint.engine.findings.results import ReportedAlternative, ReportedFinding
 
 CHOOSE_ONE = "Fix: (choose one)"
 """It starts like a single fix, so searching a log for `Fix:` finds both."""
@@ -19,6 +19,10 @@ CHOOSE_ONE = "Fix: (choose one)"
 class Choice:
     text: str
     precautions: tuple[Precaution, ...] = ()
+    is_revert: bool = False
+    place: str = ""
+    """The `file:line` of the value to change, or empty if the fix sets none."""
+    snippet: tuple[str, ...] = ()
 
     @property
     def full_text(self) -> str:
@@ -37,13 +41,21 @@ def choices_of(finding: ReportedFinding) -> list[Choice]:
             start = choices.pop()
             text = join_alternatives((start.text, text))
             precautions = distinct_precautions((*start.precautions, *precautions))
-        choices.append(Choice(upper_first(text) if choices else text, precautions))
+        text = upper_first(text) if choices else text
+        place = _place_of(alternative, finding)
+        choices.append(Choice(text, precautions, alternative.is_revert, place, alternative.snippet))
         continues_previous = alternative.is_fragment
     if finding.hint and not choices:
         choices.append(Choice(finding.hint))
     if finding.rollback:
-        choices.append(Choice(upper_first(finding.rollback)))
+        choices.append(Choice(upper_first(finding.rollback), is_revert=True))
     return choices
+
+
+def _place_of(alternative: ReportedAlternative, finding: ReportedFinding) -> str:
+    if not alternative.values and not alternative.steps:
+        return ""
+    return next((value.place for value in alternative.values), "") or f"{finding.file}:{finding.place.line}"
 
 
 def shared_advice(finding: ReportedFinding) -> str:

@@ -52,15 +52,13 @@ def advice_mark(finding: ReportedFinding) -> str:
     return " (advice)" if finding.is_advice else ""
 
 
-def subject_of(finding: ReportedFinding) -> str:
+def subject_of(finding: ReportedFinding, *, is_quoted: bool = False) -> str:
     """Return the component or object of a finding, or a call such as `api -> stripe`."""
     owner = _short_name(finding.component) or str(finding.address or "")
     link = item_of(finding.path, EDGE_KEYS)
-    if link is None:
-        return visible(owner)
-    arrow = "<-" if link.list_key == "consumes" else "->"
-    target = _short_name(link.name)
-    return visible(f"{owner} {arrow} {target}" if owner else target)
+    names = filter(None, (owner, _short_name(link.name) if link else ""))
+    arrow = " <- " if link and link.list_key == "consumes" else " -> "
+    return visible(arrow.join(f"'{name}'" if is_quoted else name for name in names))
 
 
 def _short_name(name: str) -> str:
@@ -144,17 +142,15 @@ def _identity(finding: ReportedFinding) -> Hashable:
 
 
 def merge_similar(findings: Iterable[ReportedFinding]) -> list[ReportedFinding]:
-    """Return one finding for each fold of similar ones, with the places, edits and ignores of the others."""
+    """Return one finding for each fold of similar ones, with the places and ignores of the others."""
     return [_with_others(fold) if fold.others else fold.finding for fold in fold_similar(findings)]
 
 
 def _with_others(fold: Fold) -> ReportedFinding:
     members = (fold.finding, *fold.others)
-    edits = {edit.text: edit for member in members[: MOST_PLACES + 1] for edit in member.edits}
     return replace(
         fold.finding,
         similar=fold.others,
-        edits=tuple(edits.values()),
         needed_ignores=tuple(dict.fromkeys(ignore for member in members for ignore in member.needed_ignores)),
     )
 

@@ -2,21 +2,96 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
+from itertools import filterfalse
 from typing import TYPE_CHECKING
 
+from archlint.engine.exit_codes import CLEAN, exit_code, fails_run
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.reporting.causes import distinct_findings
-from archlint.phrases import counted, listed, listed_names
+from archlint.phrases import as_sentence, counted, listed, listed_names
 from archlint.plugin import Severity
-from archlint.records import replace
+from archlint.records import NamedTuple, replace
 from archlint.report.findings.folding import changed_values, place_of
+from archlint.report.footer import advice_suffix, counts_line, environment_suffix, severity_counts
+from archlint.report.verdict import Verdict, verdict_of
 
 if TYPE_CHECKING:
+    from archlint.engine.findings.listed_edits import ListedEdit
     from archlint.engine.findings.results import Caution, DatedWaiver, Report, ReportedFinding, Since, Suppressed
+    from archlint.report.findings.edit_blocks import Block
 
 _DELETIONS_NAMED = 3
-_CONFIRM_EXISTING = "Existing risks don't block the change. Confirm that production already works this way."
+_SYSTEMS_NAMED = 4
+_CONFIRM_EXISTING = "Confirm that production already works this way."
+NOT_BLOCKING = "Not blocking"
+
+
+class ChangeFindings(NamedTuple):
+    """The new findings of a change: a block for each edit, and the manifest errors and unproven findings."""
+
+    blocks: Sequence[Block] = ()
+    without_block: Sequence[ReportedFinding] = ()
+
+    @property
+    def in_full(self) -> list[Block]:
+        return [block for block in self.blocks if not block.is_one_line]
+
+    @property
+    def in_one_line(self) -> list[Block]:
+        return [block for block in self.blocks if block.is_one_line]
+
+
+def split_findings(report: Report, fail_on: str) -> ChangeFindings:
+    findings = report.unsuppressed
+    without_block = list(filter(_has_no_block, findings))
+    if len(without_block) == len(findings):
+        return ChangeFindings(without_block=without_block)
+    from archlint.report.findings.edit_blocks import edit_blocks
+
+    return ChangeFindings(edit_blocks(report, filterfalse(_has_no_block, findings), fail_on), without_block)
+
+
+def _has_no_block(finding: ReportedFinding) -> bool:
+    # An edit that breaks another team's reference is a manifest error too, but can be reverted or accepted.
+    return finding.unproven or (finding.code in MANIFEST_ERRORS and not finding.elsewhere)
+
+
+def blocking_edit_count(report: Report, findings: ChangeFindings, fail_on: str) -> str:
+    """Return text such as "2 blocking edits", or "" unless such edits are all that fails the run."""
+    has_other_cause = verdict_of(report, fail_on).cause or any(
+        fails_run(finding, fail_on) for finding in findings.without_block
+    )
+    count = sum(block.is_blocked for block in findings.blocks)
+    return counted(count, "blocking edit") if count and not has_other_cause else ""
+
+
+def change_verdict(report: Report, since: Since, fail_on: str, findings: ChangeFindings) -> list[str]:
+    """Return the verdict on a change with its counts, then the sentences that qualify it."""
+    summary = report.summary
+    if summary.no_verdict:
+        return [as_sentence(counts_line(summary))]
+    verdict = verdict_of(report, fail_on)
+    if edits := blocking_edit_count(report, findings, fail_on):
+        counts = f"{edits} since {since.revision}{environment_suffix(report)}"
+        return Verdict(verdict.status).sentences("; ".join((counts, *coverage_gaps(report, since))))
+    severities = severity_counts(summary)
+    counts = headline(report, since, f" ({severities}{advice_suffix(summary.advice)})" if severities else "")
+    has_passed = exit_code(report, fail_on) == CLEAN
+    return verdict.sentences(counts + _files_compared(report, since) if has_passed else counts)
+
+
+def _files_compared(report: Report, since: Since) -> str:
+    """Return text such as `; 2 files compared, 1 file for another environment`."""
+    statuses = Counter(verdict.status for verdict in since.files)
+    parts = []
+    if statuses["compared"]:
+        parts.append(f"{counted(statuses['compared'], 'file')} compared{environment_suffix(report)}")
+    if statuses["other-environment"]:
+        parts.append(f"{counted(statuses['other-environment'], 'file')} for another environment")
+    return f"; {', '.join(parts)}" if parts else ""
 
 
 def change_counts(report: Report, since: Since, shown: Sequence[ReportedFinding]) -> list[str]:
@@ -151,36 +226,94 @@ def not_shown_sentences(report: Report, since: Since) -> Iterator[str]:
         yield f"Not shown: {counted(count, 'existing or suppressed finding')}."
 
 
-def change_lines(report: Report, since: Since, most_revealed: int | None = None) -> Iterator[str]:
-    """Yield a line for each accepted or documented finding, the worst other revealed ones, and each noted edit."""
-    if since.code_notes:
-        from archlint.report.findings.code_notes import change_note_lines
+def code_lines(report: Report, *, lists_all: bool) -> list[str]:
+    """Return the lines about a change's cited code, and then those about its new work."""
+    if not report.code_notes:
+        return []
+    from archlint.report.findings.code_notes import change_note_lines
 
-        yield from change_note_lines(report, lists_all=most_revealed is None)
-    # The reviewer needs all of these, so they are never cut.
+    return change_note_lines(report, lists_all=lists_all)
+
+
+def change_lines(
+    report: Report, since: Since, blocks: Sequence[Block] | None = None, edits: Sequence[ListedEdit] | None = None
+) -> Iterator[str]:
+    """Yield what a reviewer decides on: cautions, removed data, accepted risks, weaker checks and notable edits.
+
+    Next to the `blocks` of the edits, findings are shortened, and nothing that a block says is repeated.
+    `edits` are listed in full, in place of the first few named edits.
+    """
+    is_brief = blocks is not None
+    told_cautions = {caution for block in blocks or () for caution in block.cautions}
+    yield from (caution_line(caution) for caution in since.cautions if caution not in told_cautions)
+    data_edits, other_edits = _edit_lines(report, since, blocks or (), edits)
+    yield from data_edits
     for finding, reason in accepted_by_change(report):
-        yield f"Suppressed: {place_of(finding)} {finding.selector}: {finding.full_message}. Reason: {reason}"
+        yield f"Suppressed: {finding_line(finding, is_brief=is_brief)} Reason: {reason}"
     yield from waiver_lines(report, since)
     yield from (f"{sentence}." for sentence in since.switched_off)
     for finding in accepted_worse(since):
-        line = f"Suppressed earlier, but now worse: {place_of(finding)} {finding.selector}: {finding.full_message}."
+        line = f"Suppressed earlier, but now worse: {finding_line(finding, is_brief=is_brief)}"
         yield with_changed_values(line, finding)
     if documented := documented_findings(since):
-        yield from map(documented_line, documented)
+        yield from map(_short_documented_line if is_brief else documented_line, documented)
         yield _CONFIRM_EXISTING
-    revealed = revealed_findings(since)
-    for finding, reason in revealed[:most_revealed]:
-        line = f"Not blocking: {place_of(finding)} {finding.selector}: {finding.full_message}."
-        yield with_changed_values(f"{line} {why_not_blocking(reason)}", finding)
-    if most_revealed is not None and len(revealed) > most_revealed:
-        yield f"Not blocking: {len(revealed) - most_revealed:,} more (`--format concise` lists all)."
+    yield from () if is_brief else (f"{NOT_BLOCKING}: {line}" for line in revealed_lines(since))
     yield from no_longer_checked_lines(since)
-    if since.named_edits:
-        from archlint.report.findings.edits import named_edit_lines
-
-        yield from named_edit_lines(report, since)
+    yield from other_edits
     yield from deletion_lines(since)
-    yield from map(caution_line, since.cautions)
+
+
+def _edit_lines(
+    report: Report, since: Since, blocks: Sequence[Block], edits: Sequence[ListedEdit] | None
+) -> tuple[list[str], list[str]]:
+    """Return the lines of the edits that remove data, and those of the other edits."""
+    if not (since.named_edits if edits is None else edits):
+        return [], []
+    from archlint.report.findings.edits import edit_line, first_edit_lines, removes_data, untold_edits
+
+    listed_edits = untold_edits(since.named_edits, report, blocks) if edits is None else edits
+    others = list(filterfalse(removes_data, listed_edits))
+    other_lines = first_edit_lines(others) if edits is None else map(edit_line, others)
+    return [edit_line(edit) for edit in listed_edits if removes_data(edit)], list(other_lines)
+
+
+def finding_line(finding: ReportedFinding, *, is_brief: bool) -> str:
+    """Return a finding that doesn't block on one line, with its place."""
+    if not is_brief:
+        return f"{place_of(finding)} {finding.selector}: {finding.full_message}."
+    text = f"{finding.file}:{finding.place.line}: {finding.summary or finding.message} [{finding.code}]"
+    return _with_needed_remarks(text, finding)
+
+
+def _short_documented_line(finding: ReportedFinding) -> str:
+    file, place = finding.annotated
+    edit = f"{finding.edits[0].written.text}. " if finding.edits else ""
+    text = f"Existing risk: {file}:{place.line}: {edit}{finding.message} [{finding.code}]"
+    return _with_needed_remarks(text, finding)
+
+
+def _with_needed_remarks(text: str, finding: ReportedFinding) -> str:
+    return " ".join([f"{text}.", *needed_remarks(finding), *affected_sentences([finding])])
+
+
+def needed_remarks(finding: ReportedFinding) -> list[str]:
+    """Return the sentences that a short form of the finding must keep, such as a doubt."""
+    return [f"{remark.text}." for remark in finding.remark_records if not remark.is_detail]
+
+
+def affected_sentences(findings: Iterable[ReportedFinding]) -> list[str]:
+    """Return the sentence that names the other systems at risk and their owners, if there are any."""
+    remarks = (remark for finding in findings for remark in finding.remark_records)
+    systems = list(dict.fromkeys(system for remark in remarks for system in remark.affected))
+    return [f"Affects {listed(systems, most=_SYSTEMS_NAMED)}."] if systems else []
+
+
+def revealed_lines(since: Since) -> Iterator[str]:
+    """Yield a line for each existing warning or error that the change reveals, with the reason why it isn't new."""
+    for finding, reason in revealed_findings(since):
+        line = f"{finding_line(finding, is_brief=False)} Not counted as new because {reason}."
+        yield with_changed_values(line, finding)
 
 
 def caution_line(caution: Caution) -> str:
@@ -197,10 +330,6 @@ def no_longer_checked_lines(since: Since) -> Iterator[str]:
     for unchecked in since.no_longer_judged:
         if unchecked.edits:
             yield f"{unchecked.edits[0].file}:{unchecked.edits[0].line}: {unchecked.text}."
-
-
-def why_not_blocking(reason: str) -> str:
-    return f"Not counted as new because {reason}."
 
 
 def deletion_lines(since: Since) -> Iterator[str]:

@@ -12,13 +12,13 @@ from archlint.report.findings.folding import (
     MOST_PLACES,
     Fold,
     advice_mark,
-    changed_values,
     fold_repeats,
     place_of,
     separate_repeats,
     subject_of,
     subjects_by_place,
 )
+from archlint.report.findings.ranking import UNKNOWN_TECHNOLOGY
 from archlint.report.style import paint, wrapped
 
 if TYPE_CHECKING:
@@ -27,7 +27,6 @@ if TYPE_CHECKING:
 
 MOST_LISTED = 20
 """How many findings get a line of their own."""
-UNKNOWN_TECHNOLOGY = "MAN015"
 _INDENT = "  "
 _MOST_REPEAT_LINES = 10
 _FEWEST_REPEAT_LINES = 3
@@ -35,12 +34,10 @@ _FEWEST_REPEAT_LINES = 3
 
 
 def short_lines(findings: Sequence[ReportedFinding], options: RenderOptions) -> Iterator[str]:
-    """Yield a summary line for each ranked finding, followed by any edits, repeats and advice on suppressing it."""
+    """Yield a summary line for each ranked finding, followed by any repeats and advice on suppressing it."""
     is_crowded = sum(1 + len(finding.repeats) for finding in findings if finding.severity > INFO) > MOST_LISTED
     for first, *others in _groups(findings):
         yield from _entry(first, sum(1 + len(other.similar) for other in others), options)
-        if first.edits:
-            yield from wrapped(changed_values(first), options.columns, _INDENT * 2, _INDENT * 2)
         limit = _FEWEST_REPEAT_LINES if is_crowded or first.severity == INFO else _MOST_REPEAT_LINES
         yield from repeat_lines([first, *others], _INDENT * 2, options, limit)
         for hint in filter(None, dict.fromkeys(finding.how_to_accept for finding in (first, *others))):

@@ -12,6 +12,9 @@ from archlint.plugin import INFO
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
 
+UNKNOWN_TECHNOLOGY = "MAN015"
+"""An `info` finding that reports always list."""
+
 
 def rank_findings(findings: Iterable[ReportedFinding]) -> list[ReportedFinding]:
     """Return the findings by severity, then by urgency. Advice follows the other warnings and errors."""

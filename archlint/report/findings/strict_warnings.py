@@ -6,7 +6,7 @@ from collections import defaultdict
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.needed_ignores import merge_ignores
-from archlint.engine.findings.results import MissingFields
+from archlint.engine.findings.results import FindingRemark, MissingFields
 from archlint.phrases import listed_fields
 from archlint.records import replace
 
@@ -68,7 +68,7 @@ def _join_findings(owner: MissingFields, findings: list[ReportedFinding]) -> Rep
         name=NAME,
         severity=max(finding.severity for finding in findings),
         message=f"Can't verify that {owner.quoted_owner} is safe {reason}",
-        remarks=(f"Needed by {codes}",) if fields else (),
+        remark_records=(FindingRemark(f"Needed by {codes}"),) if fields else (),
         summary=f"can't verify {owner.quoted_owner}",
         missing_fields=(replace(owner, fields=fields),),
         needed_ignores=merge_ignores([ignore for finding in findings for ignore in finding.needed_ignores]),

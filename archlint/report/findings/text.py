@@ -1,4 +1,4 @@
-"""The `text` format: the worst findings whole, one line for each other, the questions, and the verdict.
+"""The `text` format for an audit: the worst findings whole, one line for each other, the questions, and the verdict.
 
 No error or warning is hidden, and no sentence is cut. The third whole finding makes room first, then questions.
 Room is estimated from the number of items, so the content is the same at any width and with names of any length.
@@ -11,14 +11,18 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.exit_codes import fails_run
 from archlint.engine.reporting.causes import distinct_findings
-from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.plugin import INFO
 from archlint.records import dataclass
 from archlint.report.findings.block import block, unproven_lines
 from archlint.report.findings.excerpt import Sources
 from archlint.report.findings.folding import merge_similar, one_fix_resolves, separate_repeats
-from archlint.report.findings.one_line_findings import MOST_LISTED, UNKNOWN_TECHNOLOGY, short_lines
-from archlint.report.findings.ranking import rank_findings, split_manifest_errors, worst_of_each_check
+from archlint.report.findings.one_line_findings import MOST_LISTED, short_lines
+from archlint.report.findings.ranking import (
+    UNKNOWN_TECHNOLOGY,
+    rank_findings,
+    split_manifest_errors,
+    worst_of_each_check,
+)
 from archlint.report.findings.text_header_footer import first_lines, last_lines
 from archlint.report.footer import footer
 from archlint.report.style import paint, wrapped
@@ -66,21 +70,28 @@ def render(report: Report, options: RenderOptions) -> str:
     preferred = _select(report, ranked, _MOST_WHOLE, options)
     if options.quiet:
         # Each section ends with a blank line, and the last one is dropped.
-        lines = [*error_lines, *_finding_lines(report, preferred, sources, options), *unproven][:-1]
+        lines = [*error_lines, *_finding_lines(preferred, sources, options), *unproven][:-1]
         return "".join(f"{line}\n" for line in lines) + footer(report, options)
 
     start = [*first_lines(report, options), *error_lines]
     end = list(last_lines(report, options))
-    # A change is only asked its own questions.
-    if report.open_questions:
-        from archlint.report.findings.questions import change_question_lines
-
-        end = change_question_lines(report, options) + end
-    if report.since is not None or report.summary.no_verdict:
-        return "\n".join([*start, *_finding_lines(report, preferred, sources, options), *unproven, *end]) + "\n"
+    if report.summary.no_verdict:
+        return "\n".join([*start, *_finding_lines(preferred, sources, options), *unproven, *end]) + "\n"
     used_lines = _size_of_other_parts(report, errors, unproven=len(findings) - len(ranked))
     body, questions = _share_screen(report, ranked, preferred, used_lines, sources, options)
     return "\n".join([*start, *body, *unproven, *questions, *end]) + "\n"
+
+
+def error_and_unproven_lines(
+    report: Report, findings: Sequence[ReportedFinding], options: RenderOptions
+) -> tuple[list[str], list[str]]:
+    """Return the lines of the manifest errors among the findings, and those of the unproven ones."""
+    errors, others = _split_errors(findings)
+    sources = Sources(report.sources)
+    error_lines = [line for error in errors for line in block(error, sources, options)]
+    if further_errors := [finding for finding in others if not finding.unproven]:
+        error_lines += [*short_lines(further_errors, options), ""]
+    return error_lines, unproven_lines([finding for finding in others if finding.unproven], options)
 
 
 def _share_screen(
@@ -106,7 +117,7 @@ def _share_screen(
     selection = _fitting(preferred, usual, room - asked.size, options)
     if selection is None:
         selection = _select(report, ranked, most_whole=1, options=options)
-    return _finding_lines(report, selection, sources, options), question_lines(report, asked, options)
+    return _finding_lines(selection, sources, options), question_lines(report, asked, options)
 
 
 def _fitting(longer: _Selection, usual: _Selection, room: int, options: RenderOptions) -> _Selection | None:
@@ -139,18 +150,14 @@ def _size_of_whole(finding: ReportedFinding) -> int:
 
 def _select(report: Report, findings: Sequence[ReportedFinding], most_whole: int, options: RenderOptions) -> _Selection:
     """Choose up to `most_whole` findings to show in full, one per check, and those to list on one line each."""
-    # An info finding about an edit counts as urgent, because its summary doesn't say what to check.
-    of_changes = report.codes_visiting(*CHANGE_SUBJECTS) if report.since else ()
-    urgent = [finding for finding in findings if _is_urgent(finding, options) or finding.code in of_changes]
+    urgent = [finding for finding in findings if _is_urgent(finding, options)]
     whole = worst_of_each_check(urgent)[:most_whole]
     listed = [finding for finding in urgent if not any(finding is other for other in whole)]
-    information = [
-        finding for finding in findings if not _is_urgent(finding, options) and finding.code not in of_changes
-    ]
+    information = [finding for finding in findings if not _is_urgent(finding, options)]
     return _Selection(whole, listed + _listed_information(information, report, has_urgent=bool(urgent)))
 
 
-def _finding_lines(report: Report, selection: _Selection, sources: Sources, options: RenderOptions) -> list[str]:
+def _finding_lines(selection: _Selection, sources: Sources, options: RenderOptions) -> list[str]:
     whole = selection.whole
     listed = selection.listed
     lines = [line for finding in whole for line in block(finding, sources, options)]
@@ -160,7 +167,7 @@ def _finding_lines(report: Report, selection: _Selection, sources: Sources, opti
     if listed:
         lines += short_lines(listed, options)
         lines += [*_hint(f"Run `archlint explain {listed[0].code}` to learn about a check.", options, "  "), ""]
-    elif whole and report.since is None and not options.quiet:
+    elif whole and not options.quiet:
         lines += [*_hint(f"For details, use `--format full` or `archlint explain {whole[0].code}`.", options), ""]
     return lines
 

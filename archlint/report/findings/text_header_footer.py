@@ -1,8 +1,7 @@
-"""The first and last lines of the `text` format: what was read, what was not checked, and the verdict."""
+"""The first and last lines of an audit's `text` format: what was read, what was not checked, and the verdict."""
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
@@ -10,11 +9,10 @@ from archlint.engine import exit_codes
 from archlint.manifest.field_paths import split_route
 from archlint.phrases import as_sentence, counted
 from archlint.plugin import INFO
-from archlint.report.findings.changed_files import short_exclude_step, unchecked_file_lines, unused_lines
+from archlint.report.findings.changed_files import short_exclude_step
 from archlint.report.footer import (
     advice_suffix,
     counts_line,
-    environment_suffix,
     fault_line,
     not_checked_lines,
     offer_to_fix,
@@ -23,20 +21,17 @@ from archlint.report.footer import (
     severity_counts,
     uncompared_lines,
 )
-from archlint.report.style import paint, visible, wrapped
+from archlint.report.style import paint, wrapped
 from archlint.report.verdict import verdict_of
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report, Summary
     from archlint.report import RenderOptions
 
-_REVEALED = 3
-_REASONS_SHOWN = 5
-
 
 def first_lines(report: Report, options: RenderOptions) -> list[str]:
     """Return the lines that say which environment and files were read and which not, if a repository was searched."""
-    if report.inventory is None or report.summary.no_verdict or _is_passing_change(report, options.fail_on):
+    if report.inventory is None or report.summary.no_verdict:
         return []
     from archlint.report.inventory import what_was_read
 
@@ -46,14 +41,10 @@ def first_lines(report: Report, options: RenderOptions) -> list[str]:
 
 def last_lines(report: Report, options: RenderOptions) -> Iterator[str]:
     """Yield the end of the report: assumptions, faults, what was not checked, and the verdict."""
-    for text in _change_and_assumptions(report):
+    for text in (*other_system_lines(report), *(f"assumed: {assumption}" for assumption in report.assumptions)):
         yield from _paragraph(text, options)
     for fault in report.faults:
         yield from (paint(line, "error", options.color) for line in _paragraph(fault_line(fault), options))
-    if _is_passing_change(report, options.fail_on):
-        yield from not_checked_lines(report, options) if options.show_unknown else ()
-        yield paint(visible(verdict_line(report, options.fail_on)), "strong", options.color)
-        return
     for text in origin_audit_lines(report, lists_all=options.show_unknown):
         yield from _paragraph(text, options)
     yield from _not_checked(report, options)
@@ -74,29 +65,12 @@ def _verdict_sentences(report: Report, fail_on: str) -> list[str]:
     summary = report.summary
     if summary.no_verdict:
         return [as_sentence(counts_line(summary))]
-    sentences = verdict_of(report, fail_on).sentences(_findings_in_short(report, fail_on))
-    if report.since is not None and not _is_passing_change(report, fail_on):
-        from archlint.report.findings.gate_summary import not_shown_sentences
-
-        sentences += not_shown_sentences(report, report.since)
-    return sentences
+    return verdict_of(report, fail_on).sentences(_findings_in_short(report))
 
 
 def _paragraph(text: str, options: RenderOptions) -> list[str]:
     """Return the text as wrapped lines, all but the first indented."""
     return wrapped(text, options.columns, "", "  ")
-
-
-def _change_and_assumptions(report: Report) -> Iterator[str]:
-    """Yield the lines on what a change accepts and reveals, on unchecked files, and on assumptions."""
-    if report.since is not None:
-        from archlint.report.findings.gate_summary import change_lines
-
-        yield from change_lines(report, report.since, _REVEALED)
-    yield from other_system_lines(report)
-    yield from unused_lines(report)
-    yield from unchecked_file_lines(report, _REASONS_SHOWN)
-    yield from (f"assumed: {assumption}" for assumption in report.assumptions)
 
 
 def _not_checked(report: Report, options: RenderOptions) -> list[str]:
@@ -115,8 +89,7 @@ def _not_read(report: Report) -> Iterator[str]:
         return
     from archlint.report.inventory import unchecked_production_lines, what_was_not_read
 
-    if report.since is None:
-        yield from unchecked_production_lines(report.inventory)
+    yield from unchecked_production_lines(report.inventory)
     yield from what_was_not_read(
         report.inventory, with_environments=bool(report.summary.no_verdict), step=_exclude_step(report)
     )
@@ -136,38 +109,16 @@ def _verdict_lines(report: Report, options: RenderOptions) -> Iterator[str]:
     return (paint(line, "error" if has_failed else "strong", options.color) for line in lines)
 
 
-def _is_passing_change(report: Report, fail_on: str) -> bool:
-    """Return whether the run is for a change that passes. Such a run ends with one line, not a full audit."""
-    is_change = report.since is not None and not report.summary.no_verdict
-    return is_change and exit_codes.exit_code(report, fail_on) == exit_codes.CLEAN
-
-
-def _files_compared(report: Report) -> str:
-    """Return text such as `; 2 files compared, 1 file for another environment`."""
-    statuses = Counter(verdict.status for verdict in report.since.files) if report.since else Counter()
-    parts = []
-    if statuses["compared"]:
-        parts.append(f"{counted(statuses['compared'], 'file')} compared{environment_suffix(report)}")
-    if statuses["other-environment"]:
-        parts.append(f"{counted(statuses['other-environment'], 'file')} for another environment")
-    return f"; {', '.join(parts)}" if parts else ""
-
-
 def _size_text(summary: Summary) -> str:
     """Return text such as "3 files, 12 components"."""
     return f"{counted(summary.files, 'file')}, {counted(summary.components, 'component')}"
 
 
-def _findings_in_short(report: Report, fail_on: str) -> str:
+def _findings_in_short(report: Report) -> str:
     """Return the counts of the findings for the verdict."""
     summary = report.summary
     severities = severity_counts(summary)
     advice = advice_suffix(summary.advice)
-    if report.since is not None:
-        from archlint.report.findings.gate_summary import headline
-
-        text = headline(report, report.since, f" ({severities}{advice})" if severities else "")
-        return text + _files_compared(report) if _is_passing_change(report, fail_on) else text
     extent = "the files that could be read" if summary.read_share < 1 else _size_text(summary)
     suppressed = f"; {summary.suppressed:,} suppressed" if summary.suppressed else ""
     return (severities or f"no findings in {extent}") + advice + suppressed + _without_objective(report)

@@ -28,7 +28,7 @@ class Happening(StrEnum):
     RANDOM = "the key now includes a random value"
     COUNTER = "the key now includes the attempt number"
     MADE_IN_RETRY = "the key is now generated inside the retry"
-    NO_KEY = "the key no longer reaches the write"
+    NO_KEY = "the code no longer sends the key"
     KEY_ON_SOME_PATHS = "the key now reaches the write on only some paths"
     KEY_IN_PAYLOAD = "the key is now sent as data, where it has no effect"
     KEY_INPUTS = "the key is now built differently"

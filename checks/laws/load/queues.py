@@ -754,7 +754,9 @@ def _advise_consumers(consume: Consume, busy: float, analyses: Analyses) -> Reme
         return add_consumers(consume, advised, analyses)
     if limit.field == "partition_key.cardinality":
         finer_key = "Partition messages by a high-cardinality field, such as an ID (`partition_key`)"
-        return f"{finer_key}. " + run_consumers(consume, advised)
+        return manual_step(f"{finer_key}. ", changes="partition_key", at=consume.topic) + run_consumers(
+            consume, advised
+        )
     return manual_step(f"Spread the messages over {advised} or more keys or queues, with a consumer for each")
 
 

@@ -112,7 +112,7 @@ def test_line_ends_of_the_checkout_are_no_change(archlint):
     assert (passed.out, passed.err) == ("Passed: no new findings since HEAD; 1 file compared.\n", "")
     assert archlint("runbook", "-o", "runbooks").code == 0, "it still knows the files as its own"
     values.write_bytes(text.replace(b"maxReplicas: 20", b"maxReplicas: 12"))
-    assert "maxReplicas was 20" in archlint("check", "--new-since", "HEAD", "--fail-on", "warning").out
+    assert "maxReplicas` changes from 20 to 12" in archlint("check", "--new-since", "HEAD", "--fail-on", "warning").out
 
 
 def test_nothing_depends_on_the_code_page():

@@ -256,7 +256,7 @@ def test_several_cores_give_the_same_bytes_as_one(monkeypatch):
 def screens(**options) -> list[str]:
     """Return the screen without the cache, with an empty cache, and with a full one."""
     reports = (session.run(Request(today=TODAY, **options, cache=cache)) for cache in (False, True, True))
-    return [render(report, "text", RenderOptions()) + render(report, "json", RenderOptions()) for report in reports]
+    return ["".join(render(report, form, RenderOptions()) for form in ("text", "full", "json")) for report in reports]
 
 
 def commit() -> None:

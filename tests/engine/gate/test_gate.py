@@ -516,7 +516,7 @@ def test_a_secret_is_named_and_the_reviewer_sees_why_it_goes(gate, archlint):
 def test_the_demo_ends_with_the_edit_and_the_arithmetic():
     script = Path(__file__).parents[3] / "tools" / "demo_gate.sh"
     shown = subprocess.check_output(["sh", script, Path(sys.executable).with_name("archlint")], text=True)
-    assert "maxReplicas was 20 (chart/values-production.yaml:4)" in shown
+    assert "values-production.yaml:4: Blocked: `web.autoscaling.maxReplicas` changes from 20 to 12" in shown
     assert "can serve only 600/s with 12 replicas" in shown
 
 

@@ -14,6 +14,7 @@ from archlint.analysis.protections.listing import BY_RISK
 from archlint.engine.registration import load_registry
 from archlint.knowledge.questions import checks_of_risks
 from archlint.traits import Trait
+from tests.support.gate.by_edit import blocks_in
 from tests.support.gate.repository import commit, edit, git
 
 pytestmark = [pytest.mark.tier("ci"), pytest.mark.needs("sh")]
@@ -72,7 +73,9 @@ def run(script: str) -> tuple[int, set[str]]:
     """Return the script's exit code, and the codes of the errors and warnings that it prints as blocking."""
     result = subprocess.run(["sh", "-c", script], capture_output=True, encoding="utf-8")
     assert result.returncode in (0, 1), result.stderr
-    return result.returncode, set(re.findall(rf"(?:error|warning) ({CODE})(?!.*\(advice\))", result.stdout))
+    blocked = "\n".join(re.sub(r"Also, not blocking: .*?\]\.", "", block) for block in blocks_in(result.stdout))
+    manifest_errors = re.findall(rf"error ({CODE})", result.stdout)
+    return result.returncode, {*manifest_errors, *re.findall(rf" \[({CODE})\]", blocked)}
 
 
 @pytest.mark.parametrize(("change", "code"), [(UNSAFE_RETRY, "PRM070"), (MANIFEST_ERROR, "MAN004")])

@@ -83,17 +83,17 @@ def test_each_format_marks_advice(archlint, format):
     assert is_report(result.out, format)
 
 
-def test_the_verdict_counts_advice_and_blocking_findings_come_first(archlint):
+def test_the_verdict_counts_blocking_edits_and_these_come_first(archlint):
     change(NO_TIMEOUT, ONE_REPLICA, ("replicas: 1\n", "replicas: 1\n    capacity: {per_replica: 50/s}\n"))
     text = archlint(*GATE, *CORE).out
     comment = archlint(*GATE, *CORE, "--format", "markdown").out
     report = json.loads(archlint(*GATE, *CORE, "--format", "json").out)
     jsonschema.validate(report, json.loads((ROOT / "schemas/report.schema.json").read_text(encoding="utf-8")))
     assert report["summary"]["advice"] == 1
-    assert "1 as advice" in text.splitlines()[-1]
-    assert "1 as advice" in comment.splitlines()[0]
+    assert "1 blocking edit" in text.splitlines()[-1]
+    assert "1 blocking edit" in comment.splitlines()[0]
     assert text.index("LAW120") < text.index("PRM092")
-    assert comment.index("LAW120") < comment.index("**Advice:**") < comment.index("PRM092")
+    assert comment.index("LAW120") < comment.index(": Advice: ") < comment.index("PRM092")
 
 
 def test_the_printed_ignore_unblocks_and_leaves_the_advice(archlint):

@@ -5,8 +5,8 @@ import re
 
 import pytest
 
+from tests.support.gate.by_edit import comments_in, paste_comments
 from tests.support.gate.repository import commit, write
-from tests.support.gate.suppressions import HINT, paste
 
 pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
@@ -99,7 +99,7 @@ def test_a_baseline_suppresses_only_the_copies_that_it_lists(archlint):
 def test_the_printed_ignores_suppress_every_copy(archlint, template):
     commit(template([5] * 5))
     write(template([120] * 5))
-    output = " ".join(archlint(*GATE).out.split())
-    assert len(HINT.findall(output)) == 5
-    paste([{"remedy": output}])
+    output = archlint(*GATE).out
+    assert len(comments_in(output)) == (1 if template is sam_with_globals else 5)  # one for each edit
+    paste_comments(output)
     assert archlint(*GATE).code == 0

@@ -12,6 +12,7 @@ from archlint.engine.findings.needed_ignores import NeededIgnore
 from archlint.engine.findings.results import (
     Fault,
     FileVerdict,
+    FindingRemark,
     NotEvaluated,
     Report,
     ReportedFinding,
@@ -114,7 +115,7 @@ def test_findings_are_ordered_by_severity_and_information_is_folded(
     ],
 )
 def test_text_is_shown_as_it_is(text: str, make_report: MakeReport, make_finding: MakeFinding) -> None:
-    finding = make_finding(message=text, hint=text, remarks=(text,), formula=text)
+    finding = make_finding(message=text, hint=text, remark_records=(FindingRemark(text),), formula=text)
     page = page_of(markdown(make_report(finding, note_records=(Note(text),))))
     assert page.text.count(text.strip()) == 5
     assert not {"b", "script", "em", "s", "a", "img", "h1", "ol", "pre", "blockquote"} & set(page.tags)
@@ -202,6 +203,7 @@ def test_all_files_that_are_not_judged_are_named_in_the_open(make_report: MakeRe
     assert page_of(markdown(make_report(since=Since("main", files=files)))).lines == [
         "archlint: incomplete, 7 files not checked",
         f"Not checked: {', '.join(file.file for file in files)} (it has no reader). Describe it.",
+        "Details",
         "Compared with main. Unchecked files don't block a change unless you pass --fail-on-not-judged.",
     ]
 

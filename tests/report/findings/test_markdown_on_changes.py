@@ -94,21 +94,21 @@ def open_lines(comment: str) -> list[str]:
 def test_the_edit_behind_a_stop_is_told_once(comment_on, edit, old_value):
     comment = comment_on(edit)
     shown = "\n".join(open_lines(comment))
-    assert shown.startswith("### archlint: failed, 1 new finding")
-    assert (shown.count(old_value), comment.count(old_value)) == (1, 1)
+    assert shown.startswith("### archlint: failed, 1 blocking edit")
+    assert shown.partition("- Fix: ")[0].count(old_value) == 1
     assert (shown.count("- Fix: "), shown.count("# archlint: ignore[")) == (1, 1)
-    assert "Needs review" not in comment
+    assert "Not blocking" not in comment
 
 
 def test_another_edit_on_the_line_of_a_cause_is_not_lost(comment_on):
     comment = comment_on(("{key: order_id}", "none"), ("timeout: 2s", "timeout: 1500ms"))
     call = "'web' -&gt; 'stripe'"
-    assert rf"- Cause: `idempotency` on {call} changes from {{key: order\_id}} to none." in open_lines(comment)
+    assert rf"Blocked: `idempotency` on {call} changes from {{key: order\_id}} to none**" in open_lines(comment)[1]
     assert f"- Changed: `timeout` on {call} changes from 2s to 1500ms" in comment.partition("<details>")[2]
 
 
 def test_the_screen_names_the_mapping_that_becomes_none(comment_on):
-    assert "idempotency was {key: order_id}" in comment_on(("{key: order_id}", "none"), format="text")
+    assert "changes from {key: order_id} to none" in comment_on(("{key: order_id}", "none"), format="text")
 
 
 def test_removed_data_needs_the_first_look(comment_on):
@@ -146,7 +146,7 @@ def test_a_change_without_edits_is_worth_no_comment(comment_on):
 
 
 def test_not_checked_names_only_what_the_change_touches(comment_on, gate):
-    lines = open_lines(comment_on(("replicas: 4", "replicas: 1")))
+    lines = comment_on(("replicas: 4", "replicas: 1")).splitlines()
     (line,) = (line for line in lines if line.startswith("Missing information"))
     assert "web" in line
     assert "carts" not in line

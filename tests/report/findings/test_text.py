@@ -9,7 +9,7 @@ import pytest
 from archlint.cli.main import main
 from archlint.cli.overwrite_guard.old_reports import is_report
 from archlint.engine.findings.answer_line import AnswerLine
-from archlint.engine.findings.needed_ignores import NeededIgnore
+from archlint.engine.findings.needed_ignores import IgnoreChoice, NeededIgnore
 from archlint.engine.findings.results import Fault, Question, Since, UnknownLimits
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.session import Request, run
@@ -189,22 +189,15 @@ def test_many_warnings_get_one_line_for_each_check_and_take_none_from_an_error(m
     ]
 
 
-def test_the_gate_says_how_to_accept_each_finding_that_is_not_whole(make_finding, make_report):
+def test_the_gate_says_how_to_accept_each_of_many_findings(make_finding, make_report):
+    waivers = [NeededIgnore(("ABC001",), "a.yaml", waiver=str(line)) for line in range(1, 31)]
     findings = [
-        make_finding(
-            at=(line, 1, 2),
-            message=f"down {line}m",
-            summary="db is single",
-            needed_ignores=(NeededIgnore(("ABC001",), "a.yaml", waiver=str(line)),),
-        )
-        for line in range(1, 31)
+        make_finding(at=(line, 1, 2), message=f"down {line}m", ignore_choices=(IgnoreChoice(waiver, waiver),))
+        for line, waiver in enumerate(waivers, 1)
     ]
-    advice = "    To suppress it at its current level, add this under `waivers` in a.yaml: `- {}`."
-    lines = text(make_report(*findings[:2], since=Since("main")))
-    assert lines[lines.index("  shop.archlint.yaml:2:1: error ABC001 db is single") + 1] == advice.format(2)
-    # Also where a check gets one line for all its findings.
     lines = text(make_report(*findings, since=Since("main")))
-    assert all(advice.format(line) in lines for line in range(2, 31))
+    assert lines.count("  To accept the higher level, add under `waivers` in a.yaml:") == 30
+    assert all(f"    `- {line}`" in lines for line in range(1, 31))
 
 
 @pytest.mark.parametrize(

@@ -9,18 +9,19 @@ from itertools import islice
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
+from archlint.engine.findings.listed_edits import WrittenEdit
 from archlint.engine.findings.results import DIFFERENT, THERE, Edit, ReportedFinding
+from archlint.engine.gate.attribution.edit_words import PublicValues, added_section, edit_of_field, edit_of_key
 from archlint.engine.gate.diff.changed_values import ChangedValue, values_by_line
 from archlint.engine.gate.diff.fields import (
+    SETTINGS,
     ChangedField,
     line_of_deletion,
     overlap,
     single_values,
-    texts_in,
 )
 from archlint.engine.gate.diff.line_values import HEADING, assignments_on
 from archlint.engine.gate.diff.lines import ChangedFile, common_prefix_length, safe_to_show
-from archlint.engine.gate.diff.secrets import open_values
 from archlint.manifest.text.credentials import names_a_secret
 from archlint.records import replace
 
@@ -51,6 +52,7 @@ class CauseFinder:
         self._diff = diff
         self._file = file
         self._changed = changed
+        self._public = PublicValues(pair)
         self.reverting = reverting
 
     @cached_property
@@ -122,14 +124,73 @@ class CauseFinder:
 
     def _shown(self, causes: Sequence[Edit], finding: ReportedFinding) -> tuple[Edit, ...]:
         """Return the first causes, each on a line that the change has written if that can be found."""
-        edits = tuple(self._one_per_line(causes)[:_MAX_SHOWN])
+        edits = tuple(self._first_lines(causes))
         if edits and not any(self._file(edit.file).is_changed(edit.line) for edit in edits):
             edits = self._guess_edits_from_lines(finding, edits) or edits
         return self._described(edits, finding)
 
     def _described(self, edits: Iterable[Edit], finding: ReportedFinding) -> tuple[Edit, ...]:
         """Return the edits as reports name them: by the key that they replace, if any, and with their full path."""
-        return tuple(self._with_full_name(self._with_replaced_value(edit), finding) for edit in edits)
+        return tuple(
+            replace(
+                self._with_details(self._with_replaced_value(edit), finding),
+                same_line=self._described(edit.same_line, finding),
+            )
+            for edit in edits
+        )
+
+    def _first_lines(self, causes: Sequence[Edit]) -> list[Edit]:
+        """Return the first cause on each of the first lines. In a manifest, it has the others of its line."""
+        edits = []
+        for edit in self._one_per_line(causes)[:_MAX_SHOWN]:
+            on_line = (other for other in causes if (other.file, other.line) == (edit.file, edit.line))
+            # One key of a deployment file may set several fields.
+            others = () if edit.file in self._changed else tuple(other for other in on_line if other != edit)
+            edits.append(replace(edit, same_line=others))
+        return edits
+
+    def _with_details(self, edit: Edit, finding: ReportedFinding) -> Edit:
+        """Return the edit with what its author wrote: a field of a manifest, or a key of a deployment file."""
+        field = self._nearest_field(edit, finding)
+        is_in_manifest = field is not None and not field.either.snapshot.is_drafted(field.either.path)
+        if not is_in_manifest and (details := self._edit_of_key(edit, field, finding)):
+            return replace(edit, full_name=details.full_key, details=details)
+        named = self._with_full_name(edit, finding)
+        if field is None:
+            return named
+        return replace(named, details=edit_of_field(edit.file, edit.line, field, list(self.fields.values())))
+
+    def _nearest_field(self, edit: Edit, finding: ReportedFinding) -> ChangedField | None:
+        """Return the field nearest to the finding that the edit changes, or else that its line in a manifest does."""
+        routes = self._routes_by_edit.get(edit, [])
+        if not routes and edit.file not in self._changed:
+            on_line = (other for other in self._routes_by_edit if (other.file, other.line) == (edit.file, edit.line))
+            routes = [route for other in on_line for route in self._routes_by_edit[other]]
+        if not routes:
+            return None
+        return self.fields[max(routes, key=partial(common_prefix_length, route_steps(finding.path)))]
+
+    def _edit_of_key(self, edit: Edit, field: ChangedField | None, finding: ReportedFinding) -> WrittenEdit | None:
+        """Return the edit by the key on its line, or None if no key there is known to be the edited one."""
+        printed = _printed_by(finding)
+        values = values_by_line(self._file(edit.file)).get(edit.line, [])
+        named = [value for value in values if self._describe_change(edit.file, value, printed).name == edit.name]
+        # An edit that is named after its field may be any key on the line. One that has an old value fits best.
+        candidates = named or sorted(values if field else (), key=lambda value: (value.key == HEADING, not value.base))
+        if not candidates:
+            return None
+        value = candidates[0]
+        if field is not None and field.either.is_whole and field.base is None and value.base is None:
+            return added_section(edit.file, value)
+        printed |= self._changed_texts
+        before = self._public.before(value, printed)
+        return edit_of_key(edit.file, value, before, after=self._public.after(value, printed))
+
+    @cached_property
+    def _changed_texts(self) -> set[str]:
+        """Return the old and new values of the changed fields. Unlike a setting, a field never holds a secret."""
+        fields = (field for field in self.fields.values() if SETTINGS not in field.route)
+        return {side.text for field in fields for side in (field.base, field.head) if side}
 
     def _with_full_name(self, edit: Edit, finding: ReportedFinding) -> Edit:
         """Return the edit with the path of its field. If it sets several, take the one nearest to the finding."""
@@ -184,13 +245,13 @@ class CauseFinder:
         if finding.is_removed:
             line = self._file(finding.file).deleted.get(finding.place.line)
             if line:
-                return (Edit(finding.file, line, str(finding.address), THERE),)
+                return (_removal(finding, line),)
             return self._guess_edits_from_lines(finding, ())
         place = (finding.file, finding.place.line)
         if is_of_change:
             edits = list(self._edits_on_lines([place], _printed_by(finding)))[:1]
         else:
-            edits = self._one_per_line(self._causes(finding))[:_MAX_SHOWN]
+            edits = self._first_lines(self._causes(finding))
         places = [(edit.file, edit.line) for edit in edits] or [place]
         if any(self._file(name).is_changed(line) for name, line in places):
             return tuple(edits)
@@ -352,7 +413,8 @@ class CauseFinder:
         file = self._file(name)
         if file.base and file.head:
             return self._describe_change(name, value, public)
-        return Edit(name, line=1, name="the file", before=THERE if file.base else "")
+        details = WrittenEdit(name, 1, "gone" if file.base else "added", owner="the file")
+        return Edit(name, line=1, name="the file", before=THERE if file.base else "", details=details)
 
     def _one_per_line(self, edits: Iterable[Edit]) -> list[Edit]:
         """Return the first edit of each line. Prefer changed lines: a derived value is on an unchanged line."""
@@ -380,25 +442,7 @@ class CauseFinder:
             return Edit(file, value.line, name, before="")
         # If the old value can't be shown, only say that it "was there" or "was different".
         placeholder = THERE if value.head is None else DIFFERENT
-        return Edit(file, value.line, name, before=self._safe_base_value(value, public) or placeholder)
-
-    def _safe_base_value(self, value: ChangedValue, public: Container[str]) -> str:
-        """Return the base value if it is known to be no secret, else ""."""
-        if value.is_secret or not value.base:
-            return ""
-        if value.key == HEADING:
-            # The value is a block's name, which is only worth showing if the block was renamed.
-            return value.base if value.head else ""
-        quoted = safe_to_show(value.key, value.base, public)
-        return quoted if quoted in public or quoted in self._non_secret_values else ""
-
-    @cached_property
-    def _non_secret_values(self) -> set[str]:
-        """Return the values that appear outside of secrets in the base revision."""
-        values = {"true", "false", *(texts_in(self._pair.base) if self._pair.base else ())}
-        if self._pair.base_draft is not None:
-            values |= open_values(self._pair.base_draft.production)
-        return values
+        return Edit(file, value.line, name, before=self._public.before(value, public) or placeholder)
 
     def _edit_for_field(self, field: ChangedField) -> Edit | None:
         """Return the edit for a changed field, at the line that writes or deletes it; None if it has no line."""
@@ -459,6 +503,15 @@ class CauseFinder:
         """Return whether a deployment file loses the whole mapping or block with this name at the line."""
         removal = ChangedValue(line, key=HEADING, base=heading, head=None)
         return file in self._changed and removal in values_by_line(self._file(file)).get(line, ())
+
+
+def _removal(finding: ReportedFinding, line: int) -> Edit:
+    """Return the edit that removes the object or resource of a finding."""
+    from archlint.production.naming import name_address
+
+    owner = name_address(finding.address) if finding.address else "the object"
+    details = WrittenEdit(finding.file, line, "gone", owner=owner)
+    return Edit(finding.file, line, str(finding.address), THERE, details=details)
 
 
 def _dotted(route: Route) -> str:

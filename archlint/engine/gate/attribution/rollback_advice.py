@@ -2,24 +2,36 @@
 
 from __future__ import annotations
 
-from archlint.engine.findings.results import DIFFERENT, THERE, Edit, ReportedFinding
+from archlint.engine.findings.results import DIFFERENT, THERE, Edit, ReportedAlternative, ReportedFinding
 from archlint.manifest.field_paths import field_of
 from archlint.records import replace
 
 
-def advise_rollback(edit: Edit) -> str:
-    """Return the sentence that tells the user to revert an edit."""
-    if not edit.before:
-        return f"Remove the new `{edit.name}`."
-    if edit.before in (THERE, DIFFERENT):
-        return f"Restore `{edit.name}`."
-    return f"Revert `{edit.name}` to {edit.before}."
+def rollback_of_edit(edit: Edit) -> ReportedAlternative | None:
+    """Return the fix that reverts an edit, or None if that would only hide the risk."""
+    written = edit.written_on_line[0]
+    if written.is_fact:
+        return None
+    name = f"`{written.full_key}`" if written.full_key else written.owner
+    if written.kind == "added":
+        text = f"Remove {name}."
+    elif written.kind == "changed" and written.before:
+        text = f"Revert {name} to {written.before}."
+    else:
+        text = f"Restore {name}." if name else "Revert the edit."
+    return ReportedAlternative(text, is_revert=True)
 
 
 def with_rollback(finding: ReportedFinding) -> ReportedFinding:
-    """Return the finding with reverting its edits as a further way to fix it."""
+    """Return the finding with reverting its edits as a further way to fix it, and its fixes that do so marked."""
     edits = finding.edits
-    if not finding.fix_text or all(_only_declares_risk(edit, finding) or _is_advised(edit, finding) for edit in edits):
+    finding = finding.with_alternatives(
+        [replace(way, is_revert=any(_restores(way, edit) for edit in edits)) for way in finding.alternatives]
+    )
+    if not finding.fix_text or any(edit.written_on_line[0].is_fact for edit in edits):
+        return finding
+    first_fix = finding.alternatives[:1]
+    if all(_only_declares_risk(edit, finding) or any(_restores(way, edit) for way in first_fix) for edit in edits):
         return finding
     rollback = "revert the edit." if len(edits) == 1 else "revert the edits."
     return replace(finding, rollback=rollback)
@@ -31,7 +43,10 @@ def _only_declares_risk(edit: Edit, finding: ReportedFinding) -> bool:
     return was_unset and field_of(edit.name) == field_of(finding.path)
 
 
-def _is_advised(edit: Edit, finding: ReportedFinding) -> bool:
-    """Return whether the finding's first fix already advises the value from before the edit."""
-    values = (value for alternative in finding.alternatives[:1] for value in alternative.values)
-    return any(field_of(value.path) == field_of(edit.name) and value.value == edit.before for value in values)
+def _restores(fix: ReportedAlternative, edit: Edit) -> bool:
+    """Return whether the fix advises the value from before the edit, for its field or its key in a deployment file."""
+    if edit.before in ("", THERE, DIFFERENT):
+        return False
+    advised = [(field_of(value.path), value.value) for value in fix.values]
+    advised += [(step.key, step.value) for step in fix.steps]
+    return (field_of(edit.name), edit.before) in advised

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import fingerprint, route_steps
 from archlint.engine.findings.results import Edit
+from archlint.engine.gate.attribution.edit_words import edit_of_listed
 from archlint.engine.gate.change_checks.hidden_findings import hiding_manifests
 from archlint.engine.gate.change_checks.runs import ChangeCheckRun, line_origin, run_change_checks
 from archlint.engine.gate.diff.advised import is_advised
@@ -155,7 +156,8 @@ class ManifestFindings:
         # Several owners only share an edit if it comes from one line of `defaults`.
         is_in_defaults = listed.other_owners and edit.change.head is None
         path = ("defaults",) if is_in_defaults else snapshot.written_path(edit.change.location.path)
-        shown_edit = Edit(listed.file, listed.line, listed.field or listed.owner, listed.before or "")
+        name = listed.field or listed.owner
+        shown_edit = Edit(listed.file, listed.line, name, listed.before or "", details=edit_of_listed(listed))
         run = run_change_checks(self._change, arguments, edit.pair.name, document.name, listed.path)
         return run.with_findings(
             replace(

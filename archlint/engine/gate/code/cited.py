@@ -5,14 +5,18 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
+from archlint.analysis.technology import technology_of
 from archlint.engine.findings.code_notes import CodeNote, CodeNoteKind
 from archlint.engine.findings.fingerprint import fingerprint
+from archlint.engine.findings.results import FindingRemark, with_remarks
 from archlint.engine.gate.change_checks.runs import ChangeCheckRun, run_change_checks
 from archlint.engine.gate.code.trials import CodeTrials
 from archlint.engine.gate.code.values import citing_value
-from archlint.engine.gate.diff.owners import owner_of
-from archlint.engine.gate.snapshots.values import as_text
+from archlint.engine.gate.diff.owners import ends_of, owner_of
+from archlint.engine.gate.snapshots.values import FieldValue, as_text, element_at
+from archlint.knowledge.retries import retry_facts
 from archlint.manifest.pasted.origin_lines import value_line
+from archlint.plugin import Component, Trait
 from archlint.production.blind_spots import OriginsLine
 from archlint.production.cited_code import ChangedCode, Stake
 from archlint.records import replace
@@ -144,7 +148,12 @@ def _run_on_edit(
         edit=implied.edit,
         values=tuple(value.label for value in values),
         declared_at=tuple(dict.fromkeys(f"{value.file}:{value.line}" for value in values)),
-        stake=Stake(worst.selector, worst.severity.label, "" if implied.may_be_secret else worst.message),
+        stake=Stake(
+            worst.selector,
+            worst.severity.label,
+            message="" if implied.may_be_secret else worst.message,
+            duplicate=_what_happens_twice(first.field) if Trait.DUPLICATE_WRITE in worst.traits else "",
+        ),
         settings=() if implied.may_be_secret else tuple(dict.fromkeys(settings)),
         origin_lines=tuple(dict.fromkeys(value.origin_line for value in group)),
         is_gone=first.touched.evidence is None,
@@ -156,9 +165,29 @@ def _run_on_edit(
     component = str(first.field.path[1]) if first.field.path[0] in COMPONENT_SECTIONS else ""
     run = run_change_checks(manifests.change, (subject,), snapshot.name, snapshot.document.name, path)
     key = first.touched.value.citation.file
-    return run.with_findings(
+    remark = FindingRemark(
+        f"Updating the manifest would report {worst.selector} ({worst.severity.label})", is_detail=True
+    )
+    placed = (
         replace(
             finding, path=path, component=component, fingerprint=fingerprint(finding.code, snapshot.name, path, key)
         )
         for finding in run.findings
     )
+    return run.with_findings(with_remarks(finding, remark) for finding in placed)
+
+
+def _what_happens_twice(safeguard: FieldValue) -> str:
+    """Return the clause on what a call or a consumer may repeat without this safeguard, or "" for any other owner."""
+    owner = owner_of(safeguard.path)
+    if owner.kind == "consumes":
+        return "a redelivered message may be processed twice"
+    if owner.kind != "calls" or owner.keys[:1] != ("idempotency",):
+        return ""
+    snapshot = safeguard.snapshot
+    targets = (element_at(snapshot, ("externals", target)) for _, target in ends_of(owner, snapshot))
+    technologies = {
+        (technology_of(target) or "").partition("@")[0] for target in targets if isinstance(target, Component)
+    }
+    is_payment = any(provider.id in technologies for provider in retry_facts().providers)
+    return "a retry may charge twice" if is_payment else "a retry may apply the write twice"

@@ -7,6 +7,7 @@ from functools import cache, cached_property
 from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.thresholds import exceeds
+from archlint.engine.findings.results import FindingRemark, with_first_remarks, with_remarks
 from archlint.engine.gate.diff.declared_values import (
     as_base_rewrites,
     newly_declared_links,
@@ -70,7 +71,7 @@ class DocumentedRisks:
         causes = [peak for peak in self._updated_peaks if peak.either.snapshot.line_of(peak.either.path) in lines]
         peaks = causes or self._updated_peaks
         rises = [f"'{peak.route[1]}' rises from {peak.base.text} to {peak.either.text}" for peak in peaks if peak.base]
-        return replace(finding, remarks=(f"It is worse because the peak of {listed(rises)}", *finding.remarks))
+        return with_first_remarks(finding, FindingRemark(f"It is worse because the peak of {listed(rises)}"))
 
     def newly_declared_in(self, pair: SystemPair) -> list[ChangedField]:
         """Return a system's newly set values whose code and deployment settings are unchanged.
@@ -91,7 +92,7 @@ class DocumentedRisks:
             return finding
         names = listed(sorted(set(files.values())))
         remark = f"This doesn't count as documentation, because the change also edits what decides it, in {names}"
-        return replace(finding, remarks=(*finding.remarks, remark))
+        return with_remarks(finding, FindingRemark(remark))
 
     def _with_origin_advice(self, finding: ReportedFinding) -> ReportedFinding:
         """Add advice to declare new retries as `measured`, if that would make the finding count as already existing."""
@@ -107,7 +108,7 @@ class DocumentedRisks:
 
         origins = measured_origin_lines(causes, self._request.today)
         advice = f"If production already retries this way, {how_to_paste(origins)}"
-        return replace(finding, remarks=(*finding.remarks, advice))
+        return with_remarks(finding, FindingRemark(advice))
 
     @cached_property
     def _documenting_values(self) -> tuple[ChangedField, ...]:

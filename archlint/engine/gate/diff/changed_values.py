@@ -9,14 +9,15 @@ from archlint.engine.gate.diff.line_values import HEADING, ComputedValue, assign
 from archlint.engine.gate.diff.lines import NUMBER_OR_BOOLEAN, ChangedFile
 from archlint.production.parts import Part
 from archlint.production.value_edits import ValueEdit
-from archlint.records import NamedTuple
+from archlint.records import NamedTuple, dataclass, field
 
 _MAX_HUNK_LINES = 40
 """In a longer hunk, a key does not tell which base line a head line replaces."""
 _DEFAULTS = ("default", "Default")
 
 
-class ChangedValue(NamedTuple):
+@dataclass(frozen=True, slots=True)
+class ChangedValue:
     """A key whose value differs. `line` is in the head file. A revision that does not have the key has None."""
 
     line: int
@@ -24,6 +25,8 @@ class ChangedValue(NamedTuple):
     base: str | None
     head: str | None
     is_secret: bool = False
+    source: ValueEdit | None = field(default=None, compare=False)
+    """The edit in the file's tree of values, which has the full path."""
 
 
 class _Written(NamedTuple):
@@ -32,6 +35,7 @@ class _Written(NamedTuple):
     line: int
     key: str
     text: str
+    source: ValueEdit
 
 
 def values_by_line(file: ChangedFile) -> dict[int, list[ChangedValue]]:
@@ -55,7 +59,7 @@ def _values_by_line(file: ChangedFile) -> dict[int, list[ChangedValue]]:
         assert written is not None
         is_secret = bool(old and old.line in file.base_secrets) or bool(new and new.line in file.head_secrets)
         line = new.line if new else file.deleted[written.line]
-        value = ChangedValue(line, written.key, old and old.text, new and new.text, is_secret)
+        value = ChangedValue(line, written.key, old and old.text, new and new.text, is_secret, written.source)
         if value.base != value.head:
             by_line.setdefault(line, []).append(value)
     return dict(sorted(by_line.items()))
@@ -107,6 +111,6 @@ def _written(edit: ValueEdit, part: Part, lines: list[str], changed: Container[i
         return None
     *above, key = steps_of(edit) or ["the line"]
     if part.is_mapping or part.is_list:
-        return _Written(line, HEADING, key) if assignments_on(lines, line).get(HEADING) == key else None
+        return _Written(line, HEADING, key, edit) if assignments_on(lines, line).get(HEADING) == key else None
     text = part.value.text if isinstance(part.value, ComputedValue) else part.text()
-    return _Written(line, above[-1] if above and key in _DEFAULTS else key, text or "")
+    return _Written(line, above[-1] if above and key in _DEFAULTS else key, text or "", edit)

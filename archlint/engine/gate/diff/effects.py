@@ -63,7 +63,7 @@ def effect_of(change: ChangedField) -> EditEffect | None:
     for inner_keys, base, head in _values_compared(change):
         rows += _fitting_rows(kind, (*keys, *inner_keys), base, head)
     # Rows sort by position, and the first wins. The kinds left out serve other look-ups, and aren't reported.
-    row = min((row for row in rows if row.kind not in ("change", "strained", "unasked")), default=None)
+    row = min((row for row in rows if row.kind not in ("change", "strained", "unasked", "fact")), default=None)
     return EditEffect(row.kind, row.name) if row else None
 
 
@@ -100,6 +100,18 @@ def is_never_documentation(change: ChangedField) -> bool:
     rows = _fitting_rows(*_owner_and_keys(change), _ABSENT_LEVEL, _level(change.head))
     # manifest_edits.tsv marks these as "change". Any other first value only documents what production has.
     return any(row.kind == "change" for row in rows)
+
+
+def is_fact(change: ChangedField) -> bool:
+    """Return whether the new value describes production: a load, a measurement, or a first value for a blank."""
+    head = change.head
+    if head is None or head.is_whole:
+        return False
+    kind, keys = _owner_and_keys(change)
+    is_observed = any(row.kind == "fact" for length in range(len(keys)) for row in _rows_for(kind, keys[: length + 1]))
+    if is_observed or (head.origin is not None and head.origin.is_measured):
+        return True
+    return change.base is None and not is_never_documentation(change)
 
 
 def may_raise_questions(change: ChangedField) -> bool:

@@ -7,8 +7,10 @@ from collections.abc import Iterable, Sequence
 
 from archlint.engine.gate.diff.line_values import ComputedValue, edits_on_lines
 from archlint.engine.gate.diff.lines import TEMPLATE_CODE, ChangedFile
-from archlint.production.parts import Fields, Origin, Part, SourceError
-from archlint.production.value_edits import ValueEdit, edits_below, single_edits
+from archlint.engine.gate.diff.secrets import secret_lines
+from archlint.manifest.text.credentials import holds_credentials
+from archlint.production.parts import Fields, Origin, Part, SourceError, SourceFile
+from archlint.production.value_edits import ValueEdit, edits_below, has_value, single_edits
 
 HCL_FILES = (".tf", ".tofu", ".tfvars", ".hcl")
 _DATA_FILES = (".yaml", ".yml", ".json", ".toml")
@@ -16,6 +18,7 @@ _WITH_DOCUMENT = re.compile(r"(?i)(?:values|patch|definitions|yaml_body|\.ya?ml|
 _YAML_1_1_BOOLEANS = {"yes": True, "on": True, "y": True, "no": False, "off": False, "n": False}
 _POSITION = re.compile(r"\w+\(\d+\)")
 """Matches the key of a document, or of a function's argument."""
+_PLAIN_KEY = re.compile(r"[\w./:@ -]{1,80}")
 _WITH_DOTTED_NAMES = ("set", "set_string", "parameters")
 """Lists in which a name such as `env.DEBUG` is a path of Helm values."""
 
@@ -117,6 +120,31 @@ def steps_of(edit: ValueEdit) -> list[str]:
         elif not _POSITION.fullmatch(name):
             steps.append(name)
     return steps
+
+
+def safe_steps_of(edit: ValueEdit) -> list[str]:
+    """Return the steps of an edit with `*` for each that may be a secret. Inside a secret, they end above it."""
+    if any(part.origin.place.line in part.file.read_with(_secret_lines) for part in edit.sides):
+        return safe_steps_of(edit.parent) if edit.parent and steps_of(edit.parent) else []
+    # The `key` of a list item without a value may be an API key.
+    items = (item for item in (edit, *edit.ancestors()) if item.is_named_item and item.sides[0].is_mapping)
+    hidden = {item.path[-1] for item in items if not item.sides[0]["name"] and not has_value(item.sides[0])}
+    return [step if step not in hidden and _is_plain_key(step) else "*" for step in steps_of(edit)]
+
+
+def _is_plain_key(key: str) -> bool:
+    return bool(_PLAIN_KEY.fullmatch(key)) and not holds_credentials(key)
+
+
+def _secret_lines(file: SourceFile) -> set[int]:
+    return secret_lines(file.text.splitlines())
+
+
+def object_of(edit: ValueEdit) -> list[str]:
+    """Return the kind and name of the Kubernetes object around an edit, as far as its document has them."""
+    names = edit.names
+    documents = [index for index, name in enumerate(names) if _POSITION.fullmatch(name) and name.startswith("document")]
+    return names[: documents[0]] if documents else []
 
 
 def values_of(edit: ValueEdit) -> list[object]:

@@ -85,6 +85,11 @@ class ChangedFile(ReadOnce):
         """Return whether the change writes this line of the head file, or deletes lines there."""
         return line in self.replaced or line in self.deleted.values()
 
+    def share_hunk(self, first: int, second: int) -> bool:
+        """Return whether the edits at two head lines are in one block of changed lines."""
+        # A deletion is placed on the line after its block.
+        return any(head.start <= min(first, second) and max(first, second) <= head.stop for _, head in self._hunks)
+
     def hunk_at(self, base_line: int) -> range:
         """Return the range of base lines that are deleted or replaced together with this base line."""
         return self._hunk_by_base_line[base_line]

@@ -107,13 +107,13 @@ class EditList:
             owner=label_of(owner, snapshot),
             field=route.removeprefix(format_route(owner.path, snapshot.merged)).removeprefix(".")
             or _section_key(owner),
-            before=_display_value(change.base) if change.base else None,
-            after=_display_value(change.head) if change.head else None,
+            before=display_value(change.base) if change.base else None,
+            after=display_value(change.head) if change.head else None,
             file=file,
             line=line,
             effect=edit.effect.kind if edit.effect else None,
             effect_name=edit.effect.name if edit.effect else "",
-            default=_default_in_its_place(change),
+            default=default_in_its_place(change),
             origin=_new_origin(change),
             unchanged_source=self._unchanged_source(edit),
             links=() if owner.keys else tuple(_links(owner, change.either)),
@@ -372,7 +372,7 @@ def _default_behind(change: ChangedField) -> tuple[str | int, ...] | None:
     return default_paths[0]
 
 
-def _display_value(field: FieldValue) -> str:
+def display_value(field: FieldValue) -> str:
     """Return a value for a report, redacted and shortened. A whole element is shown without its links and topics."""
     data = field.data
     is_drafted = field.snapshot.is_drafted(field.path)
@@ -390,7 +390,7 @@ def _display_value(field: FieldValue) -> str:
     return f"{start.rpartition(', ')[0] or start}, ..."
 
 
-def _default_in_its_place(change: ChangedField) -> str:
+def default_in_its_place(change: ChangedField) -> str:
     """Return the default that applies now that a link's field is deleted, or "" if there is none."""
     if change.base is None or change.head is not None or change.base.is_whole:
         return ""

@@ -196,7 +196,8 @@ def _merge_equal_findings(named_findings: Sequence[tuple[str, ReportedFinding]])
         merged, names = equal.get(key, (finding, []))
         # In each environment it may hide other findings, or share the ignore of another place.
         needed = tuple(dict.fromkeys((*merged.needed_ignores, *finding.needed_ignores)))
-        equal[key] = replace(merged, needed_ignores=needed), [*names, name]
+        choices = tuple(dict.fromkeys((*merged.ignore_choices, *finding.ignore_choices)))
+        equal[key] = replace(merged, needed_ignores=needed, ignore_choices=choices), [*names, name]
     earliest_by_cause: dict[object, str] = {}
     for finding, names in equal.values():
         if finding.suppressed is not None:

@@ -96,9 +96,11 @@ def _unevaluated_cuts(report: Report) -> Iterator[FileVerdict]:
         is_in_deployment_file = bool(finding.address)
         if Trait.WEAKENING in finding.traits and is_info and is_in_deployment_file:
             file = finding.edits[0].file if finding.edits else finding.file
-            reason = f"{finding.summary}, and archlint can't predict the impact"
+            reason = f"{finding.message}, which archlint can't verify"
             advice = f"review it manually (see `archlint explain {finding.code}`)"
-            yield FileVerdict(file, "not-judged", reason, advice, ignores=_ignores_for(finding))
+            yield FileVerdict(
+                file, "not-judged", reason, advice, ignores=_ignores_for(finding), finding=finding.fingerprint
+            )
 
 
 def _changes_of_undecided_resources(comparison: EnvironmentResult) -> Iterator[FileVerdict]:

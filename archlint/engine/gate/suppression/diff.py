@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from archlint.engine.gate.snapshots.system_snapshot import Data
     from archlint.engine.suppression.ignore_syntax import WrittenIgnore
 
-_Wording = tuple[frozenset[str], str]
+_Wording = tuple[frozenset[str], str, bool]
 
 
 class _IgnoresByRevision(NamedTuple):
@@ -32,7 +32,15 @@ class SuppressionDiff:
         self._ignores_in = cache(self._read_ignores)
 
     def new_ignores(self, name: str) -> list[WrittenIgnore]:
-        """Return the ignores that the change adds to a file.
+        """Return the ignores that the change adds to a file, except those that say `this edit:`."""
+        return [ignore for ignore in self._added_to(name) if not ignore.is_for_edit]
+
+    def new_edit_ignores(self, name: str) -> list[WrittenIgnore]:
+        """Return the `this edit:` ignores that the change adds to a file."""
+        return [ignore for ignore in self._added_to(name) if ignore.is_for_edit]
+
+    def _added_to(self, name: str) -> list[WrittenIgnore]:
+        """Return all ignores that the change adds to a file.
 
         An ignore is new if the changed files have more copies of it than before, so a moved one is not. Of these
         copies, the new ones are on written lines that don't replace another copy.
@@ -76,4 +84,4 @@ class SuppressionDiff:
 
 
 def _wording(ignore: WrittenIgnore) -> _Wording:
-    return frozenset(ignore.names), ignore.reason
+    return frozenset(ignore.names), ignore.reason, ignore.is_for_edit

@@ -35,7 +35,7 @@ if TYPE_CHECKING:
 
 _ADVISED_TERM = datetime.timedelta(days=90)
 _WITHOUT_IGNORE_COMMENTS = (".json", ".jsonc", ".bicep", ".bicepparam", ".xml")
-_WITHOUT_HASH_COMMENTS = (*_WITHOUT_IGNORE_COMMENTS, ".js", ".ts", ".go", ".java", ".cs")
+WITHOUT_HASH_COMMENTS = (*_WITHOUT_IGNORE_COMMENTS, ".js", ".ts", ".go", ".java", ".cs")
 """An ignore in any changed file may name a finding in one of these."""
 
 
@@ -227,7 +227,7 @@ def takes_no_comment(finding: ReportedFinding) -> bool:
 
 
 def _is_named_by_file(finding: ReportedFinding) -> bool:
-    return finding.excerpt is not None and finding.file.endswith(_WITHOUT_HASH_COMMENTS)
+    return finding.excerpt is not None and finding.file.endswith(WITHOUT_HASH_COMMENTS)
 
 
 def subject_name(finding: ReportedFinding) -> str:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Container, Iterator, Sequence
 
-from archlint.engine.findings.needed_ignores import PLACEHOLDER, NeededIgnore, merge_ignores
+from archlint.engine.findings.needed_ignores import PLACEHOLDER, IgnoreChoice, NeededIgnore, merge_ignores
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
 from archlint.engine.reporting.causes import repeats_by_main_finding
@@ -32,10 +32,12 @@ class _SuppressAll:
         return iter(())
 
 
-def with_needed_ignores(report: Report, suppressors: Sequence[Suppressor], ignore_for: IgnoreFinder) -> Report:
+def with_needed_ignores(
+    report: Report, suppressors: Sequence[Suppressor], ignore_for: IgnoreFinder, edit_ignore_for: IgnoreFinder
+) -> Report:
     """Return the report of one environment with the ignores that each stopping finding needs, also for what it hides.
 
-    `suppressors` have already been applied to the report.
+    `suppressors` have already been applied to the report. `edit_ignore_for` returns the `this edit:` form.
     """
     # Pretend that every warning and error is ignored. That uncovers the findings that these hide.
     with_all_ignored = suppressed(report, [*suppressors, _SuppressAll()])
@@ -43,12 +45,16 @@ def with_needed_ignores(report: Report, suppressors: Sequence[Suppressor], ignor
     shown = {finding.fingerprint for finding in report.findings}
     ignores = _fewest_ignores(blocking, shown, ignore_for)
 
+    def choice_for(risk: ReportedFinding) -> IgnoreChoice:
+        lasting = ignores[risk.fingerprint]
+        for_edit = edit_ignore_for(risk)
+        return IgnoreChoice(lasting, _with_hidden_risk(for_edit, risk, shown) if for_edit else lasting)
+
     def with_ignores(finding: ReportedFinding) -> ReportedFinding:
         if finding.suppressed is not None or finding.severity < WARNING:
             return finding
-        risks = _with_hidden(finding, blocking)
-        needed = tuple(filter(None, (ignores.get(risk.fingerprint) for risk in risks)))
-        return replace(finding, needed_ignores=needed)
+        choices = tuple(choice_for(risk) for risk in _with_hidden(finding, blocking) if risk.fingerprint in ignores)
+        return replace(finding, needed_ignores=tuple(choice.lasting for choice in choices), ignore_choices=choices)
 
     return replace(report, findings=tuple(map(with_ignores, report.findings)))
 
@@ -68,13 +74,17 @@ def _fewest_ignores(
         elif ignore := ignore_for(finding):
             if not ignore.subject and (reason := reason_for_all(finding, blocking)):
                 ignore = replace(ignore, reason=reason)
-            if finding.fingerprint not in shown:
-                # The user hasn't seen this finding yet, so the ignore says what it is for.
-                ignore = replace(ignore, hidden=(f"{finding.selector}: {finding.message}",))
-            ignores[finding.fingerprint] = ignore
+            ignores[finding.fingerprint] = _with_hidden_risk(ignore, finding, shown)
             suppression = replace(_SUGGESTED_IGNORE, by="waiver" if ignore.waiver else "inline", reason=ignore.reason)
             ignored_causes.add(replace(finding, suppressed=suppression))
     return ignores
+
+
+def _with_hidden_risk(ignore: NeededIgnore, finding: ReportedFinding, shown: Container[str]) -> NeededIgnore:
+    """Return the ignore with a note on what it is for, if the user hasn't seen that finding yet."""
+    if finding.fingerprint in shown:
+        return ignore
+    return replace(ignore, hidden=(f"{finding.selector}: {finding.message}",))
 
 
 def _with_hidden(finding: ReportedFinding, stopping: Sequence[ReportedFinding]) -> list[ReportedFinding]:

@@ -9,8 +9,17 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.between_systems import link_towards, routes_around, subject_of
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.places import place_of_field, route_of
-from archlint.engine.findings.results import Edit, RelatedPlace, Report, ReportedFinding, Suppressed
-from archlint.engine.gate.attribution.rollback_advice import advise_rollback
+from archlint.engine.findings.results import (
+    Edit,
+    FindingRemark,
+    RelatedPlace,
+    Report,
+    ReportedAlternative,
+    ReportedFinding,
+    Suppressed,
+    with_remarks,
+)
+from archlint.engine.gate.attribution.rollback_advice import rollback_of_edit
 from archlint.engine.gate.matching.finding_keys import has_less_exposure, is_worse_for_gate
 from archlint.engine.gate.suppression.diff import SuppressionDiff
 from archlint.engine.gate.suppression.new_ignores import needed_waiver
@@ -182,8 +191,8 @@ class CrossSystemAttribution:
 
     def _with_added_load(self, finding: ReportedFinding) -> ReportedFinding:
         loads = (load for load in self._joined.added_loads if load.system == finding.system)
-        remarks = [load.remark for load in loads if load.component == finding.component]
-        return replace(finding, remarks=(*finding.remarks, *remarks))
+        remarks = [FindingRemark(load.remark, is_detail=True) for load in loads if load.component == finding.component]
+        return with_remarks(finding, *remarks)
 
     def _in_edited_system(self, finding: ReportedFinding) -> ReportedFinding:
         """Return a finding on an edited system with the edits behind it, moving it if they are in another system."""
@@ -250,7 +259,8 @@ class CrossSystemAttribution:
         edit = edits[0]
         place = _place_of(edit, self._change.context.file(edit.file).head)
         workspace = self._joined.head.workspace
-        finding = moved(finding, edit.file, place, workspace, self._edited_manifests, own_fix or advise_rollback(edit))
+        first_fix = ReportedAlternative(own_fix) if own_fix else rollback_of_edit(edit)
+        finding = moved(finding, edit.file, place, workspace, self._edited_manifests, first_fix)
         return self._apply_own_suppressions(replace(finding, edits=tuple(edits)))
 
     def _apply_own_suppressions(self, finding: ReportedFinding) -> ReportedFinding:
@@ -278,7 +288,7 @@ class CrossSystemAttribution:
         """Return the finding suppressed if its line has an ignore for it that predates the change."""
         file = self._change.context.file(finding.file)
         for ignore in written_ignores(file.head):
-            is_here = ignore.acts_on == finding.place.line and ignore.is_for(finding)
+            is_here = ignore.acts_on == finding.place.line and ignore.is_for(finding) and not ignore.is_for_edit
             if is_here and ignore not in self._change.analysis(SuppressionDiff).new_ignores(finding.file):
                 return replace(finding, suppressed=Suppressed("inline", without_credentials(ignore.reason) or None))
         return finding

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import COMPONENT
+from archlint.engine.findings.listed_edits import WrittenEdit
 from archlint.engine.findings.results import THERE, Edit, ReportedAlternative, ReportedFinding
 from archlint.manifest.field_paths import FieldPathError, parse_route, resolve
 from archlint.manifest.text.tree import value_at
@@ -62,7 +63,9 @@ def removal_edits(
     removals = edits.at_routes([route], error)
     added_siblings = [other for other, field in edits.fields.items() if field.base is None and other[:-1] == route[:-1]]
     if removals:
-        removal = Edit(removals[0].file, removals[0].line, name=reference.target, before=THERE)
+        removal = Edit(
+            removals[0].file, removals[0].line, name=reference.target, before=THERE, details=removals[0].details
+        )
         possible_new_names = [edit for edit in edits.at_routes(added_siblings, error) if not edit.before]
         return removal, *possible_new_names
     # A rename in the deployment files leaves no edited field, because both names are paired as one component.
@@ -78,7 +81,7 @@ def _renaming(reference: CrossSystemReference, pair: SystemPair) -> Edit:
     section, _ = pair.head.kinds.get(component, ("", ""))
     path = (section, component, "topics", topic) if topic else (section, component)
     file, line = pair.head.line_of(path) or (pair.head.document.name, 1)
-    return Edit(file, line, new_name, reference.target)
+    return _renamed(Edit(file, line, new_name, reference.target), new_name)
 
 
 def _removal_of_system(removed: RemovedSystem, change: RevisionPair) -> Edit:
@@ -91,8 +94,13 @@ def _removal_of_system(removed: RemovedSystem, change: RevisionPair) -> Edit:
         is_moved_file = is_new_file and removed.old.name not in change.head.report.sources
         if is_same_file or is_moved_file:
             _, place = document.spans.nearest(("system", "name"))
-            return Edit(document.name, place.line, name="system.name", before=removed.name)
-    return Edit(removed.old.name, line=1, name="the file", before=THERE)
+            return _renamed(Edit(document.name, place.line, name="system.name", before=removed.name), snapshot.name)
+    details = WrittenEdit(removed.old.name, 1, "gone", owner="the file")
+    return Edit(removed.old.name, line=1, name="the file", before=THERE, details=details)
+
+
+def _renamed(edit: Edit, new_name: str) -> Edit:
+    return replace(edit, details=WrittenEdit(edit.file, edit.line, "renamed", before=edit.before, after=new_name))
 
 
 def broken_by_change(error: ReportedFinding, reference: CrossSystemReference) -> tuple[ReportedFinding, str]:

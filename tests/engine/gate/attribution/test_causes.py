@@ -13,22 +13,23 @@ pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 PROBE = "          readinessProbe: {tcpSocket: {port: 80}}\n"
 
 
-def unwrapped_report(archlint) -> str:
-    return " ".join(archlint(*GATE).out.split())
+def unwrapped_report(archlint, *options: str) -> str:
+    return " ".join(archlint(*GATE, *options).out.split())
 
 
 @pytest.mark.parametrize(
     ("old", "new", "cause"),
     [
-        ("replicas: 3", "replicas: 1", "web.replicas was 3"),
-        (PROBE, "", "readinessProbe was removed"),
-        ("  template:", "  strategy:\n    type: Recreate\n  template:", "web.deploy.strategy (type) is new"),
+        ("replicas: 3", "replicas: 1", "spec.replicas was 3"),
+        (PROBE, "", "spec.template.spec.containers.web.readinessProbe was removed"),
+        ("  template:", "  strategy:\n    type: Recreate\n  template:", "spec.strategy.type is new"),
     ],
 )
 def test_an_edit_of_a_deployment_file(archlint, old, new, cause):
     commit({"archlint.yaml": LIVE, "web.yaml": PUBLIC_WEB.replace("          env:", f"{PROBE}          env:")})
     edit("web.yaml", old, new)
-    assert f"Changed: {cause}" in unwrapped_report(archlint)
+    assert f"Changed: {cause}" in unwrapped_report(archlint, "--format", "full")
+    assert f"Blocked: `{cause.split()[0]}` on Deployment 'web' " in unwrapped_report(archlint)
 
 
 OVERLOADED = """\
@@ -59,12 +60,11 @@ def test_each_small_edit_that_worsens_a_finding_is_a_cause(gate):
     assert sorted((line, before) for _, line, _, before in causes) == [(6, "3000/s"), (9, "20"), (11, "100/s")]
 
 
-def test_findings_in_the_short_list_have_their_causes_too(archlint):
+def test_each_of_many_findings_has_its_cause(archlint):
     commit(files("hand-written"))
     names = ("first retries", "acks", "spot", "lease", "deployment strategy")
     values = {path: value for name in names for path, value in CHANGES[name][0].items()}
     write(files("hand-written", values | {f"{RATES}.per_request": 20}))
     report = unwrapped_report(archlint)
-    assert "Other findings" in report
-    for path in ("bank.retries.attempts", "placed.acks", "orders.spot", "exports.lease", "web.deploy.strategy"):
-        assert f"{path} is new" in report
+    for key in ("retries", "acks", "spot", "lease", "deploy"):
+        assert f"Blocked: `{key}" in report

@@ -578,13 +578,12 @@ def test_the_comment_reads_like_a_plan(archlint):
     service = "  search: {replicas: 3, calls: [{to: orders, access: read, timeout: 500ms}]}\n  mailer:"
     change(SEARCH, ("  mailer:", service), ("99.5%", "99%"))
     blocks = comment(archlint).split("\n\n")
-    assert blocks[:4] == [
+    assert blocks[:3] == [
         "### archlint: passed, no new findings",
-        "1 service and 2 calls added, 1 SLO lowered.",
         "**Notable edits**",
         "- Lowered: `slo.availability` on flow 'buy' changes from 99.5% to 99% (`archlint.yaml:4`).",
     ]
-    assert blocks[blocks.index("**Edits**") + 1].splitlines() == [
+    assert blocks[blocks.index("**Edits (1 service and 2 calls added, 1 SLO lowered)**") + 1].splitlines() == [
         "- Added: call 'web' -&gt; 'search' (`access: read, timeout: 1s`) (`archlint.yaml:18`).",
         "- Added: service 'search' (`replicas: 3`) (`archlint.yaml:20`).",
         "- Added: call 'search' -&gt; 'orders' (`access: read, timeout: 500ms`) (`archlint.yaml:20`).",
@@ -623,4 +622,4 @@ def test_a_change_of_500_edits_fits_a_comment(archlint):
     assert len(text) < 65_000
     assert "300 services and 300 calls added" in text
     assert len([line for line in text.splitlines() if line.startswith("  n") and "==>" not in line]) == 12
-    assert text.endswith("fail this run.</sub>\n")
+    assert text.endswith("</sub>\n\n</details>\n")

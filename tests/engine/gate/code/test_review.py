@@ -153,9 +153,16 @@ def test_a_block_says_where_what_and_the_stake(archlint):
     (finding,) = (finding for finding in report_of(archlint)["findings"] if not finding["suppressed"])
     assert (finding["file"], finding["line"], finding["severity"]) == ("pay.py", 11, "warning")
     assert finding["path"] == "services.till.calls[cards].idempotency"
-    assert "If it no longer holds: PRM070" in finding["message"]
+    assert "A retry may apply the write twice" in finding["message"]
+    assert "PRM070" in finding["message"]
     assert "`idempotency: none`" in finding["remedy"]
     assert "archlint: ignore" not in archlint(*TEXT, "--allow-new-ignores").out
+
+
+def test_only_a_payment_provider_may_charge_twice(archlint):
+    start(manifest=MANIFEST.replace("duplicates: harmful", "technology: stripe"))
+    edit("pay.py", KEY, "")
+    assert "A retry may charge twice" in " ".join(archlint(*TEXT).out.split())
 
 
 def test_a_cut_without_harm_is_only_named(archlint):

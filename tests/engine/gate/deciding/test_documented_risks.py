@@ -123,7 +123,7 @@ def test_the_printed_origin_documents_first_retries(archlint, gate, setup):
     values = RETRIES | {f"{BANK}.retries.backoff": "none"}
     write(files(setup, values))
     text = " ".join(archlint(*GATE).out.split())
-    assert "web.calls.bank.retries.attempts is new" in text
+    assert "`retries` on 'web' -> 'bank' is set to {attempts: 3" in text
     paste(origin_lines_in(text))
     archlint("check", "--fix")
     assert gate(HOOK) == []
@@ -146,10 +146,10 @@ def test_a_documented_risk_is_counted_and_not_folded(archlint, setup, form):
     assert result.code == 0
     assert "1 existing risk to confirm" in unfolded
     assert "OPS010" in unfolded
-    assert result.out.count("OPS010") == 1
+    assert unfolded.count("OPS010") == 1
     assert "needs review" in unfolded.lower()
-    assert re.search("(Changed|Cause):", unfolded)
-    assert "Fix:" in unfolded
+    assert re.search(r"Changed: \S*backup is new|`backup` on 'orders' is set to none", " ".join(unfolded.split()))
+    assert ("Fix:" in result.out) == (form != "text")
 
 
 def test_a_report_of_documented_risks_can_be_overwritten(archlint, setup):
@@ -164,7 +164,7 @@ def test_a_documented_risk_is_annotated(archlint, setup):
 
 def test_not_checked_names_only_what_the_change_touches(archlint, setup):
     write(files(setup, CHANGES["new component"][0]))
-    not_checked = archlint(*GATE).out.partition("Not checked:")[2]
+    not_checked = archlint(*GATE, "--format", "full").out.partition("Not checked:")[2]
     assert set(re.findall(r"'(\w+)'", not_checked)) == {"carts"}
 
 

@@ -45,8 +45,10 @@ def stops(archlint):
 def assert_shows_what_it_ignores(archlint, *options: str) -> None:
     for form in ("text", "markdown"):
         report = archlint(*GATE, ALLOW, *options, "--format", form).out
-        ignored = {selector for selectors in IGNORE.findall(report) for selector in selectors.split(",")}
-        assert {selector for selector in ignored if selector not in IGNORE.sub("", report)} == set()
+        visible = report.partition("<details>")[0]
+        selectors = (selector for selectors in IGNORE.findall(visible) for selector in selectors.split(","))
+        ignored = {selector.partition("/")[0] for selector in selectors}
+        assert {code for code in ignored if code not in IGNORE.sub("", visible)} == set()
 
 
 @pytest.mark.tier("ci", one_in=32)

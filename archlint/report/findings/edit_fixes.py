@@ -1,0 +1,164 @@
+"""Chooses the fixes that the block of an edit offers, and the one way to accept it."""
+
+from __future__ import annotations
+
+from collections.abc import Container, Hashable, Iterable, Iterator, Sequence
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.grouping import kind_of_fix
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.needed_ignores import NeededIgnore, merge_ignores
+from archlint.fix import with_cautions
+from archlint.phrases import lower_first, with_full_stop
+from archlint.plugin import Trait
+from archlint.records import dataclass
+from archlint.report.findings.fix_choices import Choice, choices_of, shared_advice
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.listed_edits import WrittenEdit
+    from archlint.engine.findings.results import Caution, ReportedFinding
+
+_MOST_WORDS = 45
+_MOST_WORDS_WITH_CAUTION = 35
+_MOST_FIXES = 4
+_LASTING_HARMS = ("irreversible", "data-loss")
+
+
+@dataclass(frozen=True, slots=True)
+class Item:
+    """A paragraph of a block, with the colour of its `role`. A nested one belongs to the item before it.
+
+    `to_paste` is one line for the user's files, and `snippet` are several. Neither is ever wrapped.
+    """
+
+    text: str
+    role: str = ""
+    is_nested: bool = False
+    to_paste: str = ""
+    snippet: tuple[str, ...] = ()
+
+
+class BlockFixes:
+    """The fixes for one blocked edit in `file`. `lead` is its first finding, and `edits` are all that it names.
+
+    `of_changes` and `of_code` are the codes of the checks of changes, and of those among them that read code.
+    """
+
+    def __init__(
+        self,
+        lead: ReportedFinding,
+        edits: Sequence[WrittenEdit],
+        file: str,
+        cautions: Iterable[Caution],
+        of_changes: Container[str],
+        of_code: Container[str],
+    ) -> None:
+        self._lead = lead
+        self._edits = edits
+        self._file = file
+        self._shown_cautions = {caution.precaution.text for caution in cautions}
+        self._is_about_edit = lead.code in of_changes or lead.code in MANIFEST_ERRORS
+        self._is_about_code = lead.code in of_code
+        self._offered: set[Hashable] = {kind_of_fix(lead)}
+        self.reverts = self._can_revert()
+        self._choices = self._choices_of_lead()
+        self.offers_choice = self.reverts + len(self._choices) > 1
+
+    def _can_revert(self) -> bool:
+        lead = self._lead
+        if not lead.edits or not all(edit.can_be_reverted for edit in self._edits):
+            return False
+        if not self._is_about_edit:
+            return True
+        # Such a finding has its own fix, such as a `moved` block. But that of a weakening names the rendered key.
+        is_at_its_edit = lead.annotated == (lead.file, lead.place) or bool(lead.edits[0].written.path)
+        return Trait.WEAKENING in lead.traits and not is_at_its_edit
+
+    def _choices_of_lead(self) -> list[Choice]:
+        if self._is_about_edit:
+            return [] if self.reverts else choices_of(self._lead)[:2]
+        if not self.reverts:
+            return _first_and_reversible(self._lead)
+        return list(filter(_is_short, _without_reverts(self._lead)))[:1]
+
+    def of_lead(self) -> Iterator[Item]:
+        if self.reverts:
+            yield Item(f"Fix: {_revert_text(self._edits)}", "help")
+        yield from self._items(self._lead, self._choices, follows_revert=self.reverts)
+
+    def of_other(self, finding: ReportedFinding) -> Iterator[Item]:
+        """Yield the fix of a further finding, unless a revert or an earlier fix stands for it."""
+        kind = kind_of_fix(finding)
+        if not self.reverts and kind not in self._offered and len(self._offered) < _MOST_FIXES:
+            self._offered.add(kind)
+            yield from self._items(finding, _first_and_reversible(finding), is_nested=True)
+
+    def acceptance_of_code(self) -> Iterator[Item]:
+        """Yield the last choice of a finding on cited code, which updates the manifest. No comment can accept it."""
+        for choice in choices_of(self._lead)[2:] if self._is_about_code else ():
+            yield Item(f"To accept the risk: {lower_first(choice.full_text)}", "help")
+
+    def _items(
+        self, finding: ReportedFinding, choices: Sequence[Choice], follows_revert: bool = False, is_nested: bool = False
+    ) -> Iterator[Item]:
+        for number, choice in enumerate(choices, start=follows_revert):
+            new_precautions = [item for item in choice.precautions if item.text not in self._shown_cautions]
+            text = with_cautions(with_full_stop(choice.text), new_precautions)
+            if choice.place and choice.place.rpartition(":")[0] != self._file:
+                text = f"In {choice.place}, {lower_first(text)}"
+            start = f"Or {lower_first(text)}" if number else f"Fix: {text}"
+            yield Item(start, "help", is_nested or number > 0, snippet=choice.snippet)
+        if choices and (advice := shared_advice(finding)):
+            yield Item(advice, "help", is_nested=True)
+
+
+def _is_short(choice: Choice) -> bool:
+    """Return whether a fix is simple enough to stand beside a revert."""
+    return len(choice.full_text.split()) <= (_MOST_WORDS_WITH_CAUTION if choice.precautions else _MOST_WORDS)
+
+
+def _without_reverts(finding: ReportedFinding) -> list[Choice]:
+    return [choice for choice in choices_of(finding) if not choice.is_revert]
+
+
+def _first_and_reversible(finding: ReportedFinding) -> list[Choice]:
+    """Return a finding's first fix that keeps the edit. If that can't be undone, add the first one that can."""
+    choices = _without_reverts(finding) or choices_of(finding)
+    reversible = [choice for choice in choices if all(item.harm not in _LASTING_HARMS for item in choice.precautions)]
+    return list(dict.fromkeys((*choices[:1], *reversible[:1])))
+
+
+def _revert_text(edits: Sequence[WrittenEdit]) -> str:
+    first, *others = edits
+    if others:
+        return "Revert these edits."
+    if first.kind == "changed" and first.before and "`" not in first.before:
+        return f"Revert to `{first.before}`."
+    return "Restore it." if first.kind == "gone" else "Revert the edit."
+
+
+def acceptance_items(findings: Sequence[ReportedFinding], place: tuple[str, int]) -> Iterator[Item]:
+    """Yield the fewest comments and waivers that accept the findings of the edit at `place`."""
+    choices = [choice for finding in findings for choice in finding.ignore_choices]
+    lasting = merge_ignores([choice.lasting for choice in choices])
+    for_edit = (
+        *merge_ignores([choice.for_edit for choice in choices if choice.for_edit != choice.lasting]),
+        *merge_ignores([choice.lasting for choice in choices if choice.for_edit == choice.lasting]),
+    )
+    fewest = for_edit if len(for_edit) < len(lasting) else lasting
+    ignores = sorted(fewest, key=lambda ignore: bool(ignore.waiver))
+    takes_comment = any(finding.group and finding.group.takes_comment for finding in findings)
+    for number, ignore in enumerate(ignores):
+        start = "To accept the higher level, add" if ignore.waiver else "To accept the risk, add"
+        where = _where(ignore, place, takes_comment)
+        to_paste = f"- {ignore.waiver}" if ignore.waiver else ignore.comment
+        yield Item(f"{'Also add' if number else start} {where}:", "help", to_paste=to_paste)
+        yield from (Item(f"This also accepts {risk}.", is_nested=True) for risk in ignore.hidden)
+
+
+def _where(ignore: NeededIgnore, place: tuple[str, int], takes_comment: bool) -> str:
+    if ignore.waiver:
+        return f"under `waivers` in {ignore.file}"
+    works_anywhere = not ignore.line
+    is_here = takes_comment if works_anywhere else (ignore.file, ignore.line) == place
+    return "above this line" if is_here else ignore.where
