@@ -98,12 +98,12 @@ def _ways_to_match(code: ChangedCode) -> Fix:
     """Return the alternative fixes that make the code and the manifest agree again."""
     update = f"set {listed_fields(code.settings)}" if code.settings else "set the new value"
     update = how_to_paste(code.value_lines) if code.value_lines else f"{update} in the manifest"
-    condition = "If it moved to FILE:LINE," if code.is_gone else "If it still holds,"
+    condition = "If it moved to FILE:LINE," if code.is_gone else "If the declared value still holds,"
     return Fix(
         (
             Alternative("Restore the code."),
             Alternative(f"{condition} {how_to_paste(code.origin_lines)}."),
-            Alternative(f"If it no longer holds, {update}."),  # last, because reports show it as the way to accept
+            Alternative(f"If it no longer holds, {update}."),  # last, because it keeps the risk
         )
     )
 

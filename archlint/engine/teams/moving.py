@@ -60,8 +60,10 @@ def moved(
     name = full_name(subject) if subject else system.name
     owned_system = _with_owner(system, subject)
     remark = f"This risk is in system {owned_system}"
-    if subject and (flows := flows_through(subject)):
+    flows = flows_through(subject) if subject else []
+    if flows:
         remark += f" and affects {_flows_text(flows)}"
+    affected = FindingRemark(remark, is_detail=True, systems=(owned_system,), flows=tuple(map(full_name, flows)))
     alternatives = _alternatives(finding, workspace, own_files, own_fix)
     return replace(
         finding,
@@ -70,7 +72,7 @@ def moved(
         excerpt=None if file in own_files else "",
         elsewhere=name,
         related=(RelatedPlace(finding.file, finding.place, f"'{name}' is declared here"), *finding.related),
-        remark_records=(FindingRemark(remark, is_detail=True, affected=(owned_system,)), *finding.remark_records),
+        remark_records=(affected, *finding.remark_records),
         hint="",
         alternatives=alternatives,
         clears_when=(),
@@ -105,7 +107,8 @@ def remark_on_other_teams(finding: ReportedFinding, workspace: Workspace) -> Fin
     owned_systems = {system: _with_owner(system, users[system][0]) for system in systems}
     parts = [f"{_users_text(users[system])} in {text}" for system, text in owned_systems.items()]
     text = f"This affects {listed(parts, most=_MAX_NAMED)}"
-    return FindingRemark(text, is_detail=True, affected=tuple(owned_systems.values()))
+    their_flows = tuple(full_name(flow) for flow in flows if flow.system is not subject.system)
+    return FindingRemark(text, is_detail=True, systems=tuple(owned_systems.values()), flows=their_flows)
 
 
 def _users_by_system(subject: Component, flows: Sequence[Flow]) -> dict[System, list[Element]]:

@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING
 from archlint.engine.exit_codes import fails_run
 from archlint.engine.findings.grouping import similarity_key
 from archlint.engine.findings.priority import by_urgency, kind_of_harm
-from archlint.engine.running.subjects import CHANGE_SUBJECTS, CODE_SUBJECTS
+from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.manifest.grammar import decimal
-from archlint.phrases import abridged, counted, listed, listed_fields, with_full_stop
+from archlint.phrases import abridged, counted, first_sentence, listed, listed_fields, with_full_stop
 from archlint.plugin import INFO, Trait
 from archlint.records import dataclass, replace
 from archlint.report.findings.core_risks import worst_core_risks
@@ -78,7 +78,6 @@ class _Layout:
         self._fail_on = "warning" if fail_on == "never" else fail_on
         self._label = _RISK if fail_on == "never" else _BLOCKED
         self._of_changes = report.codes_visiting(*CHANGE_SUBJECTS)
-        self._of_code = report.codes_visiting(*CODE_SUBJECTS)
 
     def _blocks(self, finding: ReportedFinding) -> bool:
         return fails_run(finding, self._fail_on)
@@ -159,23 +158,24 @@ class _Layout:
         """Yield what follows the heading of a blocked edit, starting with the lead's message."""
         blocking = list(filter(self._blocks, findings))
         lead, *others = _fold_similar(blocking)
-        fixes = BlockFixes(lead.finding, edits, place[0], cautions, self._of_changes, self._of_code)
-        # Denying an assumption may be a further way out, so all are shown if there is only one fix.
+        fixes = BlockFixes(self._report, lead.finding, edits, place[0], cautions)
         message = f"{_in_one_unit(lead.finding.message)} [{lead.finding.code}]"
-        yield Item(_with_caveats(message, lead, has_all_assumptions=not fixes.offers_choice))
+        if any(choice.lasting.waiver for choice in lead.finding.ignore_choices[:1]):  # only a worse finding needs one
+            message = f"This existing risk gets worse. {message}"
+        yield Item(_with_caveats(message, lead, _assumptions(lead.finding, has_choice=fixes.offers_choice)))
         yield from map(Item, affected_sentences(blocking))
         caution_items = [Item(caution.precaution.sentence, "caution") for caution in cautions]
         # A revert fixes all findings, so it follows them. Otherwise each has its own fix.
         if not fixes.reverts:
             yield from (*caution_items, *fixes.of_lead())
         for fold in others:
-            yield Item(f"Also: {_with_caveats(self._in_short(fold.finding), fold)}")
+            yield Item(f"Also: {_with_caveats(self._in_short(fold.finding), fold, [fold.finding.assumes])}")
             yield from fixes.of_other(fold.finding)
         if not_blocking := [finding for finding in findings if not self._blocks(finding)]:
             yield Item(f"Also, not blocking: {self._in_one_sentence(not_blocking)}")
         if fixes.reverts:
             yield from (*caution_items, *fixes.of_lead())
-        yield from map(Item, dict.fromkeys(_refusals(blocking)))
+        yield from map(Item, dict.fromkeys((*_ways_out(blocking), *_refusals(blocking))))
         yield from fixes.acceptance_of_code()
         yield from acceptance_items(blocking, place)
 
@@ -230,16 +230,22 @@ def _fold_similar(findings: Iterable[ReportedFinding]) -> list[Fold]:
     return [Fold(first, tuple(others)) for first, *others in groups.values()]
 
 
-def _with_caveats(text: str, fold: Fold, *, has_all_assumptions: bool = False) -> str:
-    """Return a finding's text with the other subjects that have it, its remarks, and the default that it assumes."""
+def _assumptions(lead: ReportedFinding, *, has_choice: bool) -> list[str]:
+    """Return what a block's first finding assumes."""
+    # A second sentence says how to deny the assumption. That is one more choice, so it is only offered beside one fix.
+    short = (text for text in lead.also_assumes if not has_choice or first_sentence(text) == text)
+    return [lead.assumes, *short]
+
+
+def _with_caveats(text: str, fold: Fold, assumptions: Iterable[str]) -> str:
+    """Return a finding's text with the other subjects that have it, its remarks, and these assumptions."""
     finding = fold.finding
     sentences = [f"{text}."]
     others = dict.fromkeys(subject_of(other, is_quoted=True) for other in fold.others)
     if subjects := [subject for subject in others if subject not in (subject_of(finding, is_quoted=True), "")]:
         sentences.append(f"The same goes for {listed(subjects, most=MOST_PLACES)}.")
     sentences += needed_remarks(finding)
-    assumptions = finding.assumptions if has_all_assumptions else filter(None, [finding.assumes])
-    return " ".join([*sentences, *(f"Assumes {assumption}." for assumption in assumptions)])
+    return " ".join([*sentences, *(f"Assumes {assumption}." for assumption in assumptions if assumption)])
 
 
 def _in_one_unit(text: str) -> str:
@@ -250,6 +256,10 @@ def _in_one_unit(text: str) -> str:
 
     # Each number gets its shortest spelling, so 15.5/s is 930/m, which is hard to compare with 10/s.
     return _PER_MINUTE.sub(per_second, text) if _PER_SECOND.search(text) else text
+
+
+def _ways_out(findings: Iterable[ReportedFinding]) -> Iterator[str]:
+    return (f"{remark.text}." for finding in findings for remark in finding.remark_records if remark.is_way_out)
 
 
 def _refusals(findings: Iterable[ReportedFinding]) -> Iterator[str]:

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Hashable, Iterable, Iterator, Sequence
+from collections.abc import Hashable, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.grouping import kind_of_fix
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.needed_ignores import NeededIgnore, merge_ignores
+from archlint.engine.running.subjects import CHANGE_SUBJECTS, CODE_SUBJECTS
 from archlint.fix import with_cautions
 from archlint.phrases import lower_first, with_full_stop
 from archlint.plugin import Trait
@@ -16,11 +17,11 @@ from archlint.report.findings.fix_choices import Choice, choices_of, shared_advi
 
 if TYPE_CHECKING:
     from archlint.engine.findings.listed_edits import WrittenEdit
-    from archlint.engine.findings.results import Caution, ReportedFinding
+    from archlint.engine.findings.results import Caution, Report, ReportedFinding
 
-_MOST_WORDS = 45
-_MOST_WORDS_WITH_CAUTION = 35
+_MOST_WORDS_BESIDE_REVERT = 50
 _MOST_FIXES = 4
+_LOAD_SUBJECTS = ("peak load", "capacity")
 _LASTING_HARMS = ("irreversible", "data-loss")
 
 
@@ -39,26 +40,23 @@ class Item:
 
 
 class BlockFixes:
-    """The fixes for one blocked edit in `file`. `lead` is its first finding, and `edits` are all that it names.
-
-    `of_changes` and `of_code` are the codes of the checks of changes, and of those among them that read code.
-    """
+    """The fixes for one blocked edit in `file`. `lead` is its first finding, and `edits` are all that it names."""
 
     def __init__(
         self,
+        report: Report,
         lead: ReportedFinding,
         edits: Sequence[WrittenEdit],
         file: str,
         cautions: Iterable[Caution],
-        of_changes: Container[str],
-        of_code: Container[str],
     ) -> None:
+        self._report = report
         self._lead = lead
         self._edits = edits
         self._file = file
         self._shown_cautions = {caution.precaution.text for caution in cautions}
-        self._is_about_edit = lead.code in of_changes or lead.code in MANIFEST_ERRORS
-        self._is_about_code = lead.code in of_code
+        self._is_about_edit = lead.code in report.codes_visiting(*CHANGE_SUBJECTS) or lead.code in MANIFEST_ERRORS
+        self._is_about_code = lead.code in report.codes_visiting(*CODE_SUBJECTS)
         self._offered: set[Hashable] = {kind_of_fix(lead)}
         self.reverts = self._can_revert()
         self._choices = self._choices_of_lead()
@@ -79,12 +77,31 @@ class BlockFixes:
             return [] if self.reverts else choices_of(self._lead)[:2]
         if not self.reverts:
             return _first_and_reversible(self._lead)
-        return list(filter(_is_short, _without_reverts(self._lead)))[:1]
+        return list(filter(self._is_short, _without_reverts(self._lead)))[:1]
+
+    def _is_short(self, choice: Choice) -> bool:
+        return len(self._text_of(choice).split()) <= _MOST_WORDS_BESIDE_REVERT
+
+    def _text_of(self, choice: Choice) -> str:
+        """Return a fix with its cautions, except those that the block already has for the edit."""
+        precautions = [item for item in choice.precautions if item.text not in self._shown_cautions]
+        return with_cautions(with_full_stop(choice.text), precautions)
 
     def of_lead(self) -> Iterator[Item]:
         if self.reverts:
             yield Item(f"Fix: {_revert_text(self._edits)}", "help")
         yield from self._items(self._lead, self._choices, follows_revert=self.reverts)
+        # Such a fix has the fewest replicas that survive a failure, which may be fewer than before the edit.
+        if self.reverts and self._choices and Trait.SINGLE_INSTANCE in self._lead.traits and self._has_unknown_load():
+            yield Item("Peak load wasn't checked, so it may need more.", is_nested=True)
+
+    def _has_unknown_load(self) -> bool:
+        """Return whether the lead's component lacks a value that a check of its capacity needs."""
+        from archlint.knowledge.subjects import subjects_by_field
+
+        component = self._lead.system, self._lead.component
+        entries = (entry for entry in self._report.missing_fields if (entry.system, entry.owner) == component)
+        return any(subjects_by_field().get(field) in _LOAD_SUBJECTS for entry in entries for field in entry.fields)
 
     def of_other(self, finding: ReportedFinding) -> Iterator[Item]:
         """Yield the fix of a further finding, unless a revert or an earlier fix stands for it."""
@@ -96,25 +113,19 @@ class BlockFixes:
     def acceptance_of_code(self) -> Iterator[Item]:
         """Yield the last choice of a finding on cited code, which updates the manifest. No comment can accept it."""
         for choice in choices_of(self._lead)[2:] if self._is_about_code else ():
-            yield Item(f"To accept the risk: {lower_first(choice.full_text)}", "help")
+            yield Item(f"To accept the risk: {lower_first(choice.full_text)} Then suppress the new finding.", "help")
 
     def _items(
         self, finding: ReportedFinding, choices: Sequence[Choice], follows_revert: bool = False, is_nested: bool = False
     ) -> Iterator[Item]:
         for number, choice in enumerate(choices, start=follows_revert):
-            new_precautions = [item for item in choice.precautions if item.text not in self._shown_cautions]
-            text = with_cautions(with_full_stop(choice.text), new_precautions)
+            text = self._text_of(choice)
             if choice.place and choice.place.rpartition(":")[0] != self._file:
                 text = f"In {choice.place}, {lower_first(text)}"
             start = f"Or {lower_first(text)}" if number else f"Fix: {text}"
             yield Item(start, "help", is_nested or number > 0, snippet=choice.snippet)
         if choices and (advice := shared_advice(finding)):
             yield Item(advice, "help", is_nested=True)
-
-
-def _is_short(choice: Choice) -> bool:
-    """Return whether a fix is simple enough to stand beside a revert."""
-    return len(choice.full_text.split()) <= (_MOST_WORDS_WITH_CAUTION if choice.precautions else _MOST_WORDS)
 
 
 def _without_reverts(finding: ReportedFinding) -> list[Choice]:
@@ -134,7 +145,7 @@ def _revert_text(edits: Sequence[WrittenEdit]) -> str:
         return "Revert these edits."
     if first.kind == "changed" and first.before and "`" not in first.before:
         return f"Revert to `{first.before}`."
-    return "Restore it." if first.kind == "gone" else "Revert the edit."
+    return "Revert the removal." if first.kind == "gone" else "Revert the edit."
 
 
 def acceptance_items(findings: Sequence[ReportedFinding], place: tuple[str, int]) -> Iterator[Item]:

@@ -17,6 +17,7 @@ from archlint.records import NamedTuple, replace
 from archlint.report.findings.folding import changed_values, place_of
 from archlint.report.footer import advice_suffix, counts_line, environment_suffix, severity_counts
 from archlint.report.verdict import Verdict, verdict_of
+from archlint.system.naming import name_flows
 
 if TYPE_CHECKING:
     from archlint.engine.findings.listed_edits import ListedEdit
@@ -24,7 +25,7 @@ if TYPE_CHECKING:
     from archlint.report.findings.edit_blocks import Block
 
 _DELETIONS_NAMED = 3
-_SYSTEMS_NAMED = 4
+_MOST_AFFECTED = 4
 _CONFIRM_EXISTING = "Confirm that production already works this way."
 NOT_BLOCKING = "Not blocking"
 
@@ -299,14 +300,16 @@ def _with_needed_remarks(text: str, finding: ReportedFinding) -> str:
 
 def needed_remarks(finding: ReportedFinding) -> list[str]:
     """Return the sentences that a short form of the finding must keep, such as a doubt."""
-    return [f"{remark.text}." for remark in finding.remark_records if not remark.is_detail]
+    return [f"{remark.text}." for remark in finding.remark_records if not remark.is_detail and not remark.is_way_out]
 
 
 def affected_sentences(findings: Iterable[ReportedFinding]) -> list[str]:
-    """Return the sentence that names the other systems at risk and their owners, if there are any."""
-    remarks = (remark for finding in findings for remark in finding.remark_records)
-    systems = list(dict.fromkeys(system for remark in remarks for system in remark.affected))
-    return [f"Affects {listed(systems, most=_SYSTEMS_NAMED)}."] if systems else []
+    """Return the sentence that names the other systems at risk, their owners and the flows, if there are any."""
+    remarks = [remark for finding in findings for remark in finding.remark_records]
+    systems = list(dict.fromkeys(system for remark in remarks for system in remark.systems))
+    flows = list(dict.fromkeys(flow for remark in remarks for flow in remark.flows))
+    with_flows = f", and {name_flows(flows, _MOST_AFFECTED)}" if flows else ""
+    return [f"Affects {listed(systems, most=_MOST_AFFECTED)}{with_flows}."] if systems else []
 
 
 def revealed_lines(since: Since) -> Iterator[str]:

@@ -209,7 +209,7 @@ def test_a_fix_goes_to_the_team_that_owns_its_line(report):
     commit({"sales/archlint.yaml": SALES, "depot/archlint.yaml": DEPOT})
     edit("sales/archlint.yaml", *HOT_KEY)
     (block,) = blocks_in(report())
-    assert "Affects 'depot' (owner: depot-team)." in block
+    assert "Affects 'depot' (owner: depot-team), and the 'sales/buy' flow." in block
     assert "Revert to `sale_id`" in block
     fixes = remedies(report)
     assert fixes["LAW080"].startswith("Use a more granular key")

@@ -184,7 +184,7 @@ class CauseFinder:
             return added_section(edit.file, value)
         printed |= self._changed_texts
         before = self._public.before(value, printed)
-        return edit_of_key(edit.file, value, before, after=self._public.after(value, printed))
+        return edit_of_key(edit.file, value, before, self._public.after(value, printed), self._pair.head)
 
     @cached_property
     def _changed_texts(self) -> set[str]:

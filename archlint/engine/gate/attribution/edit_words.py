@@ -71,17 +71,29 @@ def _values_outside_secrets(snapshot: SystemSnapshot | None) -> set[str]:
     return texts_in(snapshot).union(deployed)
 
 
-def edit_of_key(file: str, value: ChangedValue, before: str, after: str) -> WrittenEdit:
+def edit_of_key(file: str, value: ChangedValue, before: str, after: str, head: SystemSnapshot | None) -> WrittenEdit:
     """Return the edit of a value in a deployment file. `before` and `after` are the texts that may be shown."""
     if value.key == HEADING and value.base and value.head and not value.is_secret:
         return WrittenEdit(file, value.line, "renamed", before=value.base, after=value.head)
     assert value.source is not None
     kind = _kind(value.base, value.head)
     section = _outermost_section(value.source, file) if kind == "gone" else value.source
+    if _is_patch(section, value.source, head):
+        section = value.source
     edit = _at_path(WrittenEdit(file, value.line, kind, after=after), section, value.source)
     if not edit.subject:
         return WrittenEdit(file, value.line, "changed", owner="a secret" if value.is_secret else "the line")
     return replace(edit, before=before) if section is value.source else edit
+
+
+def _is_patch(section: ValueEdit, value: ValueEdit, head: SystemSnapshot | None) -> bool:
+    """Return whether a section is a whole document that only patched its object, which is still deployed."""
+    names = object_of(value)
+    if len(names) != 2 or len(safe_steps_of(section)) > 2 or head is None or head.draft is None:
+        return False
+    kind, name = names
+    # Kustomize may add a prefix or a suffix to the name.
+    return any(item.kind == kind and name in item.name for item in head.draft.production.objects)
 
 
 def added_section(file: str, value: ChangedValue) -> WrittenEdit | None:

@@ -108,7 +108,7 @@ class DocumentedRisks:
 
         origins = measured_origin_lines(causes, self._request.today)
         advice = f"If production already retries this way, {how_to_paste(origins)}"
-        return with_remarks(finding, FindingRemark(advice))
+        return with_remarks(finding, FindingRemark(advice, is_way_out=True))
 
     @cached_property
     def _documenting_values(self) -> tuple[ChangedField, ...]:
