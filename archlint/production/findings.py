@@ -49,12 +49,14 @@ class FileFinding:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class CautionedFinding(FileFinding):
-    """A built-in check's finding whose fix has precautions or code to paste. These aren't part of the plugin API."""
+    """A built-in check's finding with more details on its first fix. These aren't part of the plugin API."""
 
     precautions: tuple[Precaution, ...] = ()
     """The precautions for the first alternative. The engine fills in their `path`."""
     snippet: tuple[str, ...] = ()
     """The lines of code that the first alternative asks for."""
+    is_fixed_by_revert: bool = False
+    """Whether the first alternative only reverts the edit. The gate may then name the key that the author edited."""
 
 
 _FILE_SEPARATOR = " in "

@@ -10,7 +10,7 @@ from archlint.plugin import WARNING, Trait, Unknown, check, either
 from archlint.production.certainty import is_certain
 from archlint.production.changes import Change, Revisions
 from archlint.production.defaults import default_of
-from archlint.production.findings import FileFinding, key_in_file
+from archlint.production.findings import CautionedFinding, FileFinding, key_in_file
 from archlint.production.naming import name_object
 from archlint.production.objects import Object
 from archlint.production.parts import Part
@@ -109,12 +109,13 @@ def immutable_field_changed(change: Change[Object], revisions: Revisions) -> Ite
         if _has_changed(name, before, after):
             edit = edit_of(name, before, after) if name not in _DATA else f"`{name}` changes"
             values = quoted_values(name, before, after) if name not in _DATA else ()
-            yield FileFinding(
+            yield CautionedFinding(
                 at=after.origin if after else new.origin,
                 key=name,
                 summary=f"immutable `{name}` changed on '{new.name}'",
                 message=f"{edit}. That field is immutable, so Kubernetes will reject the update to {name_object(new)}",
                 quoted=(name, *values),
+                is_fixed_by_revert=True,
                 remedy=either(f"Revert `{name}`", f"Recreate the {new.plain_kind} in a separate step"),
             )
         elif is_undecided(before, after):

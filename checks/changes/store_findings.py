@@ -215,7 +215,7 @@ def _replaced_store_findings(old: Resource, new: Resource, store: Store, revisio
     if edits := list(replacing_edits(old, new, store, revisions)):
         name, before, after = edits[0]
         caveat = ". While `prevent_destroy` is set, the plan fails instead" if new.prevents_destroy else ""
-        yield FileFinding(
+        yield CautionedFinding(
             at=after.origin if after else new.origin,
             key="replaced",
             severity=severity_of_loss(old, store, revisions),
@@ -224,6 +224,7 @@ def _replaced_store_findings(old: Resource, new: Resource, store: Store, revisio
             f"{edit_of(name, before.part, after.part)}{caveat}{consequences(old, store, policy, revisions.before)}"
             f"{describe_dependants(old.address, revisions)}",
             quoted=(name, *quoted_values(name, before.part, after.part)),
+            is_fixed_by_revert=True,
             remedy=either(f"Revert `{name}`", f"Create a second {store.noun} and migrate the data"),
             related=tuple((part.origin, f"`{other}` also forces replacement") for other, _, part in edits[1:]),
         )

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from archlint.plugin import WARNING, Trait, Unknown, check
 from archlint.production.changes import Revisions, traffic_of
 from archlint.production.edited_fields import EditedField
-from archlint.production.findings import FileFinding, key_in_file
+from archlint.production.findings import CautionedFinding, FileFinding, key_in_file
 from archlint.production.identity import COMPOSE, TERRAFORM
 from archlint.production.naming import name_address, short_list
 from archlint.production.objects import Object
@@ -182,7 +182,7 @@ def _weakening_finding(weakening: Weakening, revisions: Revisions) -> FileFindin
         message += f". This is inferred from the key name, because archlint didn't read the {unread}"
     key = ".".join(value.keys)
     is_of_volume = address.type == "volume" or key.endswith(_KEYS_OF_VOLUMES)
-    return FileFinding(
+    return CautionedFinding(
         at=value.after.origin,
         about=address,
         key=key,
@@ -190,6 +190,7 @@ def _weakening_finding(weakening: Weakening, revisions: Revisions) -> FileFindin
         summary=_summary(name, f"'{address.name}'" if address.name else name_address(address), weakening.safeguard),
         message=message,
         quoted=(name, *edit.quoted),
+        is_fixed_by_revert=not former,
         remedy=remedy,
     )
 

@@ -109,11 +109,13 @@ class WrittenEdit:
     """The route of the field, if a manifest sets it."""
     is_fact: bool = False
     """Whether the value describes production, as a load or a measurement does. Reverting it only hides a risk."""
+    is_override: bool = False
+    """Whether a new key of a deployment file replaces the default of something that already exists."""
 
     @property
     def can_be_reverted(self) -> bool:
         """Return whether going back is a fix. An addition needs a fix that keeps it."""
-        return self.kind != "added" and not self.is_fact
+        return (self.kind != "added" or self.is_override) and not self.is_fact
 
     def covers(self, file: str, path: str) -> bool:
         """Return whether this is the edit of the field at a route of a manifest, or of a field around it."""

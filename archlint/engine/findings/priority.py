@@ -87,6 +87,11 @@ def loses_data(finding: ReportedFinding) -> bool:
     return finding.loses_store or Trait.LOSES_DATA in finding.traits
 
 
+def is_data_loss(finding: ReportedFinding) -> bool:
+    """Return whether the finding is a warning or an error that risks data, by its traits or by its check's harm."""
+    return finding.severity >= WARNING and (finding.harm >= LOSS_OF_DATA or loses_data(finding))
+
+
 def has_known_harm(finding: ReportedFinding) -> bool:
     """Return whether the finding is a duplicate or a data loss whose harm is declared, or known of the technology."""
     return (loses_data(finding) or Trait.IRREVERSIBLE in finding.traits) and Trait.ASSUMED_HARM not in finding.traits

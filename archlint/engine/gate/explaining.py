@@ -30,11 +30,13 @@ def explained(finding: ReportedFinding, new_findings: NewFindings) -> ReportedFi
 
 def _with_revert_advice(finding: ReportedFinding, change: RevisionPair) -> ReportedFinding:
     """Return the finding with the advice to revert its edits, unless its component is new."""
-    # The Fix of a check of changes, or for another team's system, already begins with that advice.
-    if not finding.edits or finding.elsewhere or finding.code in change.codes_of_changes:
+    # The Fix for another team's system already begins with that advice.
+    if not finding.edits or finding.elsewhere:
         return finding
-    from archlint.engine.gate.attribution.rollback_advice import with_rollback
+    from archlint.engine.gate.attribution.rollback_advice import with_rollback, with_rollback_of_edited_key
 
+    if finding.code in change.codes_of_changes:
+        return with_rollback_of_edited_key(finding)
     is_added = change.matching.pair(finding.system).is_added(finding.component)
     return finding if is_added else with_rollback(finding)
 

@@ -381,10 +381,9 @@ def _with_file_details(reported: ReportedFinding, finding: FileFinding, check: C
         quoted = quoted_in(finding.message)
     if isinstance(finding, CautionedFinding):
         first, *others = reported.alternatives
+        first = replace(first, snippet=finding.snippet, is_revert=finding.is_fixed_by_revert)
         precautions = (replace(precaution, path=reported.path) for precaution in finding.precautions)
-        reported = reported.with_alternatives(
-            [replace(first, snippet=finding.snippet).with_precautions(precautions), *others]
-        )
+        reported = reported.with_alternatives([first.with_precautions(precautions), *others])
     return replace(
         reported,
         related=tuple(RelatedPlace(other.file.name, other.place, text) for other, text in finding.related),

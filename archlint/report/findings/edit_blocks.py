@@ -8,14 +8,14 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.exit_codes import fails_run
 from archlint.engine.findings.grouping import similarity_key
-from archlint.engine.findings.priority import by_urgency, kind_of_harm
+from archlint.engine.findings.priority import by_urgency, is_data_loss, kind_of_harm
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.manifest.grammar import decimal
-from archlint.phrases import abridged, counted, first_sentence, listed, listed_fields, with_full_stop
+from archlint.phrases import abridged, counted, listed, listed_fields, with_full_stop
 from archlint.plugin import INFO, Trait
 from archlint.records import dataclass, replace
 from archlint.report.findings.core_risks import worst_core_risks
-from archlint.report.findings.edit_fixes import BlockFixes, Item, acceptance_items
+from archlint.report.findings.edit_fixes import BlockFixes, Item, acceptance_items, is_worse
 from archlint.report.findings.folding import MOST_PLACES, Fold, subject_of
 from archlint.report.findings.gate_summary import affected_sentences, needed_remarks
 from archlint.report.findings.ranking import UNKNOWN_TECHNOLOGY
@@ -158,11 +158,13 @@ class _Layout:
         """Yield what follows the heading of a blocked edit, starting with the lead's message."""
         blocking = list(filter(self._blocks, findings))
         lead, *others = _fold_similar(blocking)
-        fixes = BlockFixes(self._report, lead.finding, edits, place[0], cautions)
+        fixes = BlockFixes(self._report, blocking, edits, place[0], cautions)
         message = f"{_in_one_unit(lead.finding.message)} [{lead.finding.code}]"
-        if any(choice.lasting.waiver for choice in lead.finding.ignore_choices[:1]):  # only a worse finding needs one
+        if is_worse(lead.finding):
             message = f"This existing risk gets worse. {message}"
-        yield Item(_with_caveats(message, lead, _assumptions(lead.finding, has_choice=fixes.offers_choice)))
+        # Denying an assumption may be a further way out, so all are shown if there is only one fix.
+        assumptions = [lead.finding.assumes] if fixes.offers_choice else lead.finding.assumptions
+        yield Item(_with_caveats(message, lead, assumptions))
         yield from map(Item, affected_sentences(blocking))
         caution_items = [Item(caution.precaution.sentence, "caution") for caution in cautions]
         # A revert fixes all findings, so it follows them. Otherwise each has its own fix.
@@ -181,7 +183,9 @@ class _Layout:
 
     def _in_short(self, finding: ReportedFinding) -> str:
         """Return a finding's summary and code, or its message if only that says what happens."""
-        needs_message = finding.code in self._of_changes or finding.code == UNKNOWN_TECHNOLOGY
+        # Nobody should accept "has no volume" or "has only 1 node" without reading what follows from it.
+        is_grave = self._blocks(finding) and (is_data_loss(finding) or Trait.SINGLE_INSTANCE in finding.traits)
+        needs_message = is_grave or finding.code in self._of_changes or finding.code == UNKNOWN_TECHNOLOGY
         text = finding.message if needs_message else finding.summary or finding.message
         return f"{_in_one_unit(text)} [{finding.code}]"
 
@@ -228,13 +232,6 @@ def _fold_similar(findings: Iterable[ReportedFinding]) -> list[Fold]:
     for finding in findings:
         groups.setdefault(similarity_key(finding), []).append(finding)
     return [Fold(first, tuple(others)) for first, *others in groups.values()]
-
-
-def _assumptions(lead: ReportedFinding, *, has_choice: bool) -> list[str]:
-    """Return what a block's first finding assumes."""
-    # A second sentence says how to deny the assumption. That is one more choice, so it is only offered beside one fix.
-    short = (text for text in lead.also_assumes if not has_choice or first_sentence(text) == text)
-    return [lead.assumes, *short]
 
 
 def _with_caveats(text: str, fold: Fold, assumptions: Iterable[str]) -> str:

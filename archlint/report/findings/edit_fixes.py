@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.grouping import kind_of_fix
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.needed_ignores import NeededIgnore, merge_ignores
+from archlint.engine.findings.priority import is_data_loss
 from archlint.engine.running.subjects import CHANGE_SUBJECTS, CODE_SUBJECTS
 from archlint.fix import with_cautions
 from archlint.phrases import lower_first, with_full_stop
@@ -40,17 +41,19 @@ class Item:
 
 
 class BlockFixes:
-    """The fixes for one blocked edit in `file`. `lead` is its first finding, and `edits` are all that it names."""
+    """The fixes for one blocked edit in `file`. The first of its `findings` leads, and its heading names `edits`."""
 
     def __init__(
         self,
         report: Report,
-        lead: ReportedFinding,
+        findings: Sequence[ReportedFinding],
         edits: Sequence[WrittenEdit],
         file: str,
         cautions: Iterable[Caution],
     ) -> None:
+        lead = findings[0]
         self._report = report
+        self._has_other_data_loss = any(map(is_data_loss, findings[1:]))
         self._lead = lead
         self._edits = edits
         self._file = file
@@ -59,24 +62,23 @@ class BlockFixes:
         self._is_about_code = lead.code in report.codes_visiting(*CODE_SUBJECTS)
         self._offered: set[Hashable] = {kind_of_fix(lead)}
         self.reverts = self._can_revert()
-        self._choices = self._choices_of_lead()
+        self._choices = self._first_choices()
         self.offers_choice = self.reverts + len(self._choices) > 1
 
     def _can_revert(self) -> bool:
         lead = self._lead
         if not lead.edits or not all(edit.can_be_reverted for edit in self._edits):
             return False
-        if not self._is_about_edit:
-            return True
-        # Such a finding has its own fix, such as a `moved` block. But that of a weakening names the rendered key.
-        is_at_its_edit = lead.annotated == (lead.file, lead.place) or bool(lead.edits[0].written.path)
-        return Trait.WEAKENING in lead.traits and not is_at_its_edit
+        # A finding about an edit may have a better fix, such as a `moved` block.
+        return not self._is_about_edit or any(fix.is_revert for fix in lead.alternatives[:1])
 
-    def _choices_of_lead(self) -> list[Choice]:
-        if self._is_about_edit:
-            return [] if self.reverts else choices_of(self._lead)[:2]
+    def _first_choices(self) -> list[Choice]:
+        """Return the lead's fixes, apart from a revert."""
         if not self.reverts:
-            return _first_and_reversible(self._lead)
+            return choices_of(self._lead)[:2] if self._is_about_edit else _first_and_reversible(self._lead)
+        # A fix for the lead alone, such as recreating a workload, could be what loses the data.
+        if self._has_other_data_loss and not is_data_loss(self._lead):
+            return []
         return list(filter(self._is_short, _without_reverts(self._lead)))[:1]
 
     def _is_short(self, choice: Choice) -> bool:
@@ -89,11 +91,12 @@ class BlockFixes:
 
     def of_lead(self) -> Iterator[Item]:
         if self.reverts:
-            yield Item(f"Fix: {_revert_text(self._edits)}", "help")
+            remainder = " The existing risk then remains." if is_worse(self._lead) else ""
+            yield Item(f"Fix: {_revert_text(self._edits)}{remainder}", "help")
         yield from self._items(self._lead, self._choices, follows_revert=self.reverts)
         # Such a fix has the fewest replicas that survive a failure, which may be fewer than before the edit.
         if self.reverts and self._choices and Trait.SINGLE_INSTANCE in self._lead.traits and self._has_unknown_load():
-            yield Item("Peak load wasn't checked, so it may need more.", is_nested=True)
+            yield Item("Peak load wasn't checked.", is_nested=True)
 
     def _has_unknown_load(self) -> bool:
         """Return whether the lead's component lacks a value that a check of its capacity needs."""
@@ -126,6 +129,11 @@ class BlockFixes:
             yield Item(start, "help", is_nested or number > 0, snippet=choice.snippet)
         if choices and (advice := shared_advice(finding)):
             yield Item(advice, "help", is_nested=True)
+
+
+def is_worse(finding: ReportedFinding) -> bool:
+    """Return whether the base commit has the finding at a lower level, so that accepting it takes a waiver."""
+    return any(choice.lasting.waiver for choice in finding.ignore_choices[:1])
 
 
 def _without_reverts(finding: ReportedFinding) -> list[Choice]:

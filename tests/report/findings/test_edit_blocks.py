@@ -234,6 +234,19 @@ def test_a_chart_value_has_its_full_path_in_every_format(report):
     assert all("web.scale.count was 6" in report(format=format) for format in ("full", "github", "gitlab"))
 
 
+def test_a_new_override_is_reverted_by_the_key_that_its_author_wrote(report):
+    template = CHART["chart/templates/web.yaml"].replace(
+        "  selector:", "  strategy: {type: {{ .Values.how }}}\n  selector:"
+    )
+    values = CHART["chart/values.yaml"] + "how: RollingUpdate\n"
+    files = {"chart/values.yaml": values, "chart/values-prod.yaml": "replicaCount: 6\n"}
+    commit(CHART | files | {MANIFEST: LIVE, "chart/templates/web.yaml": template})
+    write({"chart/values-prod.yaml": "replicaCount: 6\nhow: Recreate\n"})
+    (block,) = blocks_in(report())
+    assert block.startswith("chart/values-prod.yaml:2: Blocked: `how` ")
+    assert "Fix: Revert the edit." in block
+
+
 def test_the_printed_moved_block_repairs_a_rename(archlint, report):
     commit({"main.tf": SOUND.replace("  deletion_protection     = true\n", "")})
     edit("main.tf", '"orders"', '"sales"')

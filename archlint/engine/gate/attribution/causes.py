@@ -11,7 +11,13 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
 from archlint.engine.findings.listed_edits import WrittenEdit
 from archlint.engine.findings.results import DIFFERENT, THERE, Edit, ReportedFinding
-from archlint.engine.gate.attribution.edit_words import PublicValues, added_section, edit_of_field, edit_of_key
+from archlint.engine.gate.attribution.edit_words import (
+    PublicValues,
+    added_section,
+    edit_of_field,
+    edit_of_key,
+    is_in_new_object,
+)
 from archlint.engine.gate.diff.changed_values import ChangedValue, values_by_line
 from archlint.engine.gate.diff.fields import (
     SETTINGS,
@@ -154,7 +160,12 @@ class CauseFinder:
         field = self._nearest_field(edit, finding)
         is_in_manifest = field is not None and not field.either.snapshot.is_drafted(field.either.path)
         if not is_in_manifest and (details := self._edit_of_key(edit, field, finding)):
-            return replace(edit, full_name=details.full_key, details=details)
+            # The old value of a field may differ from that of its key, which may even be new.
+            has_value_of_key = edit.before in ("", THERE, DIFFERENT, details.before)
+            named = (
+                replace(edit, full_name=details.full_key) if has_value_of_key else self._with_full_name(edit, finding)
+            )
+            return replace(named, details=details)
         named = self._with_full_name(edit, finding)
         if field is None:
             return named
@@ -184,7 +195,12 @@ class CauseFinder:
             return added_section(edit.file, value)
         printed |= self._changed_texts
         before = self._public.before(value, printed)
-        return edit_of_key(edit.file, value, before, self._public.after(value, printed), self._pair.head)
+        details = edit_of_key(edit.file, value, before, self._public.after(value, printed), self._pair.head)
+        has_old_component = bool(finding.component) and not self._pair.is_added(finding.component)
+        return replace(
+            details,
+            is_override=details.kind == "added" and has_old_component and not is_in_new_object(edit.file, value),
+        )
 
     @cached_property
     def _changed_texts(self) -> set[str]:

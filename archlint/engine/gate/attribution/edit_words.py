@@ -107,6 +107,12 @@ def added_section(file: str, value: ChangedValue) -> WrittenEdit | None:
     return None if is_top_level_key else edit
 
 
+def is_in_new_object(file: str, value: ChangedValue) -> bool:
+    """Return whether a value is added along with its whole Kubernetes object or Terraform block."""
+    section = added_section(file, value)
+    return section is not None and not section.key
+
+
 def _at_path(edit: WrittenEdit, section: ValueEdit, value: ValueEdit) -> WrittenEdit:
     """Return the edit with the key path of a section, which is the changed value or contains it."""
     steps = safe_steps_of(section)

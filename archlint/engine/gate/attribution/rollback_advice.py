@@ -37,6 +37,16 @@ def with_rollback(finding: ReportedFinding) -> ReportedFinding:
     return replace(finding, rollback=rollback)
 
 
+def with_rollback_of_edited_key(finding: ReportedFinding) -> ReportedFinding:
+    """Return a finding on a change whose fix reverts the key that its author edited, in place of the rendered one."""
+    is_at_its_edit = finding.annotated == (finding.file, finding.place)
+    if is_at_its_edit or len(finding.edits) > 1 or not finding.alternatives or not finding.alternatives[0].is_revert:
+        return finding
+    return finding.with_alternatives(
+        [rollback_of_edit(finding.edits[0]) or finding.alternatives[0], *finding.alternatives[1:]]
+    )
+
+
 def _only_declares_risk(edit: Edit, finding: ReportedFinding) -> bool:
     """Return whether the edit only declares the risk, as `backup: none` does. Reverting that would just hide it."""
     was_unset = not edit.before

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.needed_ignores import PLACEHOLDER, THIS_EDIT, NeededIgnore
-from archlint.engine.findings.priority import LOSS_OF_DATA, loses_data
+from archlint.engine.findings.priority import is_data_loss
 from archlint.engine.findings.results import EvidenceRow, ReportedFinding, Suppressed
 from archlint.engine.gate.suppression.diff import SuppressionDiff
 from archlint.engine.suppression.admission import not_counted_row
@@ -80,18 +80,14 @@ class EditIgnores:
         if lasting.waiver:
             return "a risk that got worse needs a waiver, which records its level"
         group = self._groups.find(finding)
-        if group is not None and _is_data_loss(finding) and len(self._stores_at_risk(group)) > 1:
+        if group is not None and is_data_loss(finding) and len(self._stores_at_risk(group)) > 1:
             return "each datastore's data loss needs its own ignore comment"
         return ""
 
     def _stores_at_risk(self, group: EditGroup) -> set[tuple[str, str]]:
-        losses = filter(_is_data_loss, self._groups.members(group))
+        losses = filter(is_data_loss, self._groups.members(group))
         return {(loss.system, loss.component or str(loss.address or loss.path)) for loss in losses}
 
 
 def _has_reason(ignore: WrittenIgnore) -> bool:
     return ignore.reason not in ("", PLACEHOLDER)
-
-
-def _is_data_loss(finding: ReportedFinding) -> bool:
-    return finding.severity >= WARNING and (finding.harm >= LOSS_OF_DATA or loses_data(finding))
