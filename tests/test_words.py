@@ -203,7 +203,18 @@ JARGON = re.compile(
 GATE_SOURCES = [
     *(ROOT / "archlint/engine/gate").rglob("*.py"),
     *(ROOT / "checks/changes").rglob("*.py"),
-    *(ROOT / "archlint/report/findings" / f"{name}.py" for name in ("gate_summary", "markdown", "changed_files")),
+    *(
+        ROOT / "archlint/report/findings" / f"{name}.py"
+        for name in (
+            "gate_summary",
+            "gate_text",
+            "gate_comment",
+            "edit_blocks",
+            "edit_fixes",
+            "markdown",
+            "changed_files",
+        )
+    ),
 ]
 
 

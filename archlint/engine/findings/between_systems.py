@@ -82,11 +82,13 @@ def flows_through(subject: Component | Flow) -> list[Flow]:
     """Return the flows that reach the subject, those with an objective first."""
     if isinstance(subject, Flow):
         return [subject]
-    from archlint.analysis.requests.units import units_of
+    from archlint.analysis.requests.units import starts_of, units_of
 
     units = units_of(subject.system)
     upstream = dict.fromkeys(flow for component in senders(subject) for flow in component.entered_by)
-    flows = [flow for flow in upstream if units.reaches(flow, subject)]
+    # A call with `in` is only made for some of the flows upstream.
+    arrivals = (origins for step, origins in units.walk(starts_of(upstream)) if step.end.component is subject)
+    flows = {*subject.entered_by, *(flow for origins in arrivals for flow in units.flows_in(origins))}
     return sorted(flows, key=lambda flow: (flow.spec.slo is None, full_name(flow)))
 
 

@@ -10,6 +10,9 @@ PLACEHOLDER = "REASON"
 """The placeholder in the ignore comment that a finding suggests. It does not count as a reason."""
 THIS_EDIT = "this edit"
 """With a colon, it starts the reason of an ignore that only accepts the edit below it."""
+WITHOUT_IGNORE_COMMENTS = (".json", ".jsonc", ".bicep", ".bicepparam", ".xml")
+WITHOUT_HASH_COMMENTS = (*WITHOUT_IGNORE_COMMENTS, ".js", ".ts", ".go", ".java", ".cs")
+"""An ignore in any changed file may name a finding in one of these."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -123,11 +123,11 @@ def _decided(report: Report, new_findings: NewFindings, baselines: Sequence[Base
     matches = _baseline_matches(baselines, report, new_findings)
     if not any(finding.elsewhere or new_findings.is_new(finding) for finding in report.unsuppressed):
         return _explained(suppressed(report, [*matches, suppressions, new_findings]), new_findings)
-    from archlint.engine.gate.attribution.edit_groups import EditGroups
+    from archlint.engine.gate.deciding.edit_groups import EditGroups
     from archlint.engine.gate.suppression.edit_ignores import EditIgnores
     from archlint.engine.gate.suppression.suggested_ignores import with_needed_ignores
 
-    groups = EditGroups(report, new_findings)
+    groups = EditGroups(report, change, new_findings.is_new)
     edit_ignores = EditIgnores(groups, change, suppressions.needed_ignore)
     # The first suppressor that fits is reported.
     suppressors = [*matches, suppressions, edit_ignores, new_findings]

@@ -8,17 +8,18 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.exit_codes import fails_run
 from archlint.engine.findings.grouping import similarity_key
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.priority import by_urgency, is_data_loss, kind_of_harm
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.manifest.grammar import decimal
 from archlint.phrases import abridged, counted, listed, listed_fields, with_full_stop
 from archlint.plugin import INFO, Trait
-from archlint.records import dataclass, replace
+from archlint.records import NamedTuple, dataclass, replace
 from archlint.report.findings.core_risks import worst_core_risks
 from archlint.report.findings.edit_fixes import BlockFixes, Item, acceptance_items, is_worse
-from archlint.report.findings.folding import MOST_PLACES, Fold, subject_of
-from archlint.report.findings.gate_summary import affected_sentences, needed_remarks
+from archlint.report.findings.folding import MOST_PLACES, Fold, affected_sentences, needed_remarks, subject_of
 from archlint.report.findings.ranking import UNKNOWN_TECHNOLOGY
+from archlint.report.verdict import verdict_of
 from archlint.time_units import MINUTE
 
 if TYPE_CHECKING:
@@ -61,11 +62,48 @@ class Block:
         return self.label in (_ADVICE, _NOTE)
 
 
-def edit_blocks(report: Report, findings: Iterable[ReportedFinding], fail_on: str) -> list[Block]:
+class ChangeFindings(NamedTuple):
+    """The new findings of a change: a block for each edit, and the manifest errors and unproven findings."""
+
+    blocks: Sequence[Block]
+    without_block: Sequence[ReportedFinding]
+
+    @property
+    def in_full(self) -> list[Block]:
+        return [block for block in self.blocks if not block.is_one_line]
+
+    @property
+    def in_one_line(self) -> list[Block]:
+        return [block for block in self.blocks if block.is_one_line]
+
+
+def split_findings(report: Report, fail_on: str) -> ChangeFindings:
+    findings = report.unsuppressed
+    blocks = _edit_blocks(report, [finding for finding in findings if not _has_no_block(finding)], fail_on)
+    return ChangeFindings(blocks, list(filter(_has_no_block, findings)))
+
+
+def _has_no_block(finding: ReportedFinding) -> bool:
+    # An edit that breaks another team's reference is a manifest error too, but can be reverted or accepted.
+    return finding.unproven or (finding.code in MANIFEST_ERRORS and not finding.elsewhere)
+
+
+def blocking_edit_count(report: Report, findings: ChangeFindings, fail_on: str) -> str:
+    """Return text such as "2 blocking edits", or "" unless such edits are all that fails the run."""
+    has_other_cause = verdict_of(report, fail_on).cause or any(
+        fails_run(finding, fail_on) for finding in findings.without_block
+    )
+    count = sum(block.is_blocked for block in findings.blocks)
+    return counted(count, "blocking edit") if count and not has_other_cause else ""
+
+
+def _edit_blocks(report: Report, findings: Sequence[ReportedFinding], fail_on: str) -> list[Block]:
     """Return a block for each edit behind these new findings: those that block first, then the worst first."""
+    if not findings:
+        return []
     layout = _Layout(report, fail_on)
     groups: dict[tuple[str, int], list[ReportedFinding]] = {}
-    for finding in sorted(layout.worth_showing(list(findings)), key=layout.lead_first):
+    for finding in sorted(layout.worth_showing(findings), key=layout.lead_first):
         group = finding.group
         groups.setdefault((group.file, group.line) if group else (finding.file, finding.place.line), []).append(finding)
     return [layout.block(members) for members in sorted(groups.values(), key=layout.worst_first)]

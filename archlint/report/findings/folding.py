@@ -10,16 +10,18 @@ from archlint.engine.findings.grouping import cause_key, kind_of_fix, similarity
 from archlint.engine.reporting.causes import distinct_findings, is_source_line_cause, shared_value_cause
 from archlint.manifest.field_paths import item_of
 from archlint.manifest.models import EDGE_KEYS
-from archlint.phrases import first_few
+from archlint.phrases import first_few, listed
 from archlint.records import dataclass, replace
 from archlint.report.findings.ranking import rank_findings, split_manifest_errors
 from archlint.report.style import visible
+from archlint.system.naming import name_flows
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import RelatedPlace, ReportedFinding
 
 LARGEST_UNFOLDED = 10
 PLACES_SHOWN = 5
+_MOST_AFFECTED = 4
 MOST_PLACES = 20
 """How many further places of a repeated mistake the `text` format lists."""
 
@@ -208,3 +210,17 @@ def _should_fold(group: list[ReportedFinding]) -> bool:
 def changed_values(finding: ReportedFinding) -> str:
     """Return the sentence that lists the edits behind a finding."""
     return f"Changed: {'; '.join(edit.text for edit in finding.edits)}."
+
+
+def needed_remarks(finding: ReportedFinding) -> list[str]:
+    """Return the sentences that a short form of the finding must keep, such as a doubt."""
+    return [f"{remark.text}." for remark in finding.remark_records if not remark.is_detail and not remark.is_way_out]
+
+
+def affected_sentences(findings: Iterable[ReportedFinding]) -> list[str]:
+    """Return the sentence that names the other systems at risk, their owners and the flows, if there are any."""
+    remarks = [remark for finding in findings for remark in finding.remark_records]
+    systems = list(dict.fromkeys(system for remark in remarks for system in remark.systems))
+    flows = list(dict.fromkeys(flow for remark in remarks for flow in remark.flows))
+    with_flows = f", and {name_flows(flows, _MOST_AFFECTED)}" if flows else ""
+    return [f"Affects {listed(systems, most=_MOST_AFFECTED)}{with_flows}."] if systems else []

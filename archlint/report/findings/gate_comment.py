@@ -13,18 +13,17 @@ from archlint.report.comment_heading import NOTHING_TO_REPORT, PASSED
 from archlint.report.findings.changed_files import unchecked_file_lines, unused_lines
 from archlint.report.findings.comment_change import flow_blocks, picture_blocks
 from archlint.report.findings.comment_text import code_of, cut, first_that_fit, size_of, titled_list
+from archlint.report.findings.edit_blocks import blocking_edit_count, split_findings
 from archlint.report.findings.edits import by_importance, edit_line, needs_review, summary_line, untold_edits
 from archlint.report.findings.folding import fold_similar
 from archlint.report.findings.gate_summary import (
     NOT_BLOCKING,
-    blocking_edit_count,
     change_counts,
     change_lines,
     code_lines,
     coverage_gaps,
     not_shown_sentences,
     revealed_lines,
-    split_findings,
 )
 from archlint.report.findings.markdown import (
     ROOM_FOR_A_LIST,

@@ -2,22 +2,16 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import filterfalse
 from typing import TYPE_CHECKING
 
-from archlint.engine.exit_codes import CLEAN, exit_code, fails_run
-from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.reporting.causes import distinct_findings
-from archlint.phrases import as_sentence, counted, listed, listed_names
+from archlint.phrases import counted, listed, listed_names
 from archlint.plugin import Severity
-from archlint.records import NamedTuple, replace
-from archlint.report.findings.folding import changed_values, place_of
-from archlint.report.footer import advice_suffix, counts_line, environment_suffix, severity_counts
-from archlint.report.verdict import Verdict, verdict_of
-from archlint.system.naming import name_flows
+from archlint.records import replace
+from archlint.report.findings.folding import affected_sentences, changed_values, needed_remarks, place_of
 
 if TYPE_CHECKING:
     from archlint.engine.findings.listed_edits import ListedEdit
@@ -25,74 +19,8 @@ if TYPE_CHECKING:
     from archlint.report.findings.edit_blocks import Block
 
 _DELETIONS_NAMED = 3
-_MOST_AFFECTED = 4
 _CONFIRM_EXISTING = "Confirm that production already works this way."
 NOT_BLOCKING = "Not blocking"
-
-
-class ChangeFindings(NamedTuple):
-    """The new findings of a change: a block for each edit, and the manifest errors and unproven findings."""
-
-    blocks: Sequence[Block] = ()
-    without_block: Sequence[ReportedFinding] = ()
-
-    @property
-    def in_full(self) -> list[Block]:
-        return [block for block in self.blocks if not block.is_one_line]
-
-    @property
-    def in_one_line(self) -> list[Block]:
-        return [block for block in self.blocks if block.is_one_line]
-
-
-def split_findings(report: Report, fail_on: str) -> ChangeFindings:
-    findings = report.unsuppressed
-    without_block = list(filter(_has_no_block, findings))
-    if len(without_block) == len(findings):
-        return ChangeFindings(without_block=without_block)
-    from archlint.report.findings.edit_blocks import edit_blocks
-
-    return ChangeFindings(edit_blocks(report, filterfalse(_has_no_block, findings), fail_on), without_block)
-
-
-def _has_no_block(finding: ReportedFinding) -> bool:
-    # An edit that breaks another team's reference is a manifest error too, but can be reverted or accepted.
-    return finding.unproven or (finding.code in MANIFEST_ERRORS and not finding.elsewhere)
-
-
-def blocking_edit_count(report: Report, findings: ChangeFindings, fail_on: str) -> str:
-    """Return text such as "2 blocking edits", or "" unless such edits are all that fails the run."""
-    has_other_cause = verdict_of(report, fail_on).cause or any(
-        fails_run(finding, fail_on) for finding in findings.without_block
-    )
-    count = sum(block.is_blocked for block in findings.blocks)
-    return counted(count, "blocking edit") if count and not has_other_cause else ""
-
-
-def change_verdict(report: Report, since: Since, fail_on: str, findings: ChangeFindings) -> list[str]:
-    """Return the verdict on a change with its counts, then the sentences that qualify it."""
-    summary = report.summary
-    if summary.no_verdict:
-        return [as_sentence(counts_line(summary))]
-    verdict = verdict_of(report, fail_on)
-    if edits := blocking_edit_count(report, findings, fail_on):
-        counts = f"{edits} since {since.revision}{environment_suffix(report)}"
-        return Verdict(verdict.status).sentences("; ".join((counts, *coverage_gaps(report, since))))
-    severities = severity_counts(summary)
-    counts = headline(report, since, f" ({severities}{advice_suffix(summary.advice)})" if severities else "")
-    has_passed = exit_code(report, fail_on) == CLEAN
-    return verdict.sentences(counts + _files_compared(report, since) if has_passed else counts)
-
-
-def _files_compared(report: Report, since: Since) -> str:
-    """Return text such as `; 2 files compared, 1 file for another environment`."""
-    statuses = Counter(verdict.status for verdict in since.files)
-    parts = []
-    if statuses["compared"]:
-        parts.append(f"{counted(statuses['compared'], 'file')} compared{environment_suffix(report)}")
-    if statuses["other-environment"]:
-        parts.append(f"{counted(statuses['other-environment'], 'file')} for another environment")
-    return f"; {', '.join(parts)}" if parts else ""
 
 
 def change_counts(report: Report, since: Since, shown: Sequence[ReportedFinding]) -> list[str]:
@@ -296,20 +224,6 @@ def _short_documented_line(finding: ReportedFinding) -> str:
 
 def _with_needed_remarks(text: str, finding: ReportedFinding) -> str:
     return " ".join([f"{text}.", *needed_remarks(finding), *affected_sentences([finding])])
-
-
-def needed_remarks(finding: ReportedFinding) -> list[str]:
-    """Return the sentences that a short form of the finding must keep, such as a doubt."""
-    return [f"{remark.text}." for remark in finding.remark_records if not remark.is_detail and not remark.is_way_out]
-
-
-def affected_sentences(findings: Iterable[ReportedFinding]) -> list[str]:
-    """Return the sentence that names the other systems at risk, their owners and the flows, if there are any."""
-    remarks = [remark for finding in findings for remark in finding.remark_records]
-    systems = list(dict.fromkeys(system for remark in remarks for system in remark.systems))
-    flows = list(dict.fromkeys(flow for remark in remarks for flow in remark.flows))
-    with_flows = f", and {name_flows(flows, _MOST_AFFECTED)}" if flows else ""
-    return [f"Affects {listed(systems, most=_MOST_AFFECTED)}{with_flows}."] if systems else []
 
 
 def revealed_lines(since: Since) -> Iterator[str]:

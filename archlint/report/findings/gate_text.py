@@ -2,22 +2,35 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine import exit_codes
+from archlint.phrases import as_sentence, counted
 from archlint.report.findings.changed_files import unchecked_file_lines, unused_lines
+from archlint.report.findings.edit_blocks import ChangeFindings, blocking_edit_count, split_findings
 from archlint.report.findings.gate_summary import (
     NOT_BLOCKING,
-    ChangeFindings,
     change_lines,
-    change_verdict,
     code_lines,
+    coverage_gaps,
+    headline,
     revealed_findings,
-    split_findings,
 )
-from archlint.report.footer import fault_line, footer, not_checked_lines, offer_to_fix, system_caveat_lines
+from archlint.report.footer import (
+    advice_suffix,
+    counts_line,
+    environment_suffix,
+    fault_line,
+    footer,
+    not_checked_lines,
+    offer_to_fix,
+    severity_counts,
+    system_caveat_lines,
+)
 from archlint.report.style import paint, visible, wrapped
+from archlint.report.verdict import Verdict, verdict_of
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report, Since
@@ -111,7 +124,7 @@ def _verdict_lines(
     report: Report, since: Since, findings: ChangeFindings, options: RenderOptions, *, has_failed: bool
 ) -> list[str]:
     """Return the verdict. If its remarks don't fit on the same line they come first, so the verdict ends the report."""
-    verdict, *remarks = change_verdict(report, since, options.fail_on, findings)
+    verdict, *remarks = _verdict_sentences(report, since, options.fail_on, findings)
     remarks += offer_to_fix(options)
     is_shortened = len(report.unsuppressed) > len(findings.without_block) or since.documented
     if is_shortened or revealed_findings(since):
@@ -122,3 +135,29 @@ def _verdict_lines(
         last_lines = _paragraphs([verdict], options) if has_failed else [visible(verdict)]
         lines = [*_paragraphs([" ".join(remarks)] if remarks else [], options), *last_lines]
     return [paint(line, "error" if has_failed else "strong", options.color) for line in lines]
+
+
+def _verdict_sentences(report: Report, since: Since, fail_on: str, findings: ChangeFindings) -> list[str]:
+    """Return the verdict on a change with its counts, then the sentences that qualify it."""
+    summary = report.summary
+    if summary.no_verdict:
+        return [as_sentence(counts_line(summary))]
+    verdict = verdict_of(report, fail_on)
+    if edits := blocking_edit_count(report, findings, fail_on):
+        counts = f"{edits} since {since.revision}{environment_suffix(report)}"
+        return Verdict(verdict.status).sentences("; ".join((counts, *coverage_gaps(report, since))))
+    severities = severity_counts(summary)
+    counts = headline(report, since, f" ({severities}{advice_suffix(summary.advice)})" if severities else "")
+    has_passed = exit_codes.exit_code(report, fail_on) == exit_codes.CLEAN
+    return verdict.sentences(counts + _files_compared(report, since) if has_passed else counts)
+
+
+def _files_compared(report: Report, since: Since) -> str:
+    """Return text such as `; 2 files compared, 1 file for another environment`."""
+    statuses = Counter(verdict.status for verdict in since.files)
+    parts = []
+    if statuses["compared"]:
+        parts.append(f"{counted(statuses['compared'], 'file')} compared{environment_suffix(report)}")
+    if statuses["other-environment"]:
+        parts.append(f"{counted(statuses['other-environment'], 'file')} for another environment")
+    return f"; {', '.join(parts)}" if parts else ""

@@ -225,6 +225,15 @@ def test_only_the_flows_that_reach_a_component_are_affected(report):
     assert "'depot/track'" not in "".join(finding["message"] for finding in json.loads(text)["findings"])
 
 
+def test_a_flow_that_reads_a_datastore_through_another_team_is_affected(report):
+    prices = "prices: {replicas: 3, calls: [{to: tariffs, access: read, timeout: 100ms}]}"
+    tariffs = "datastores:\n  tariffs: {nodes: 3, failover: {automatic: true, time: 10s}}\n"
+    sales = SALES.replace("prices: {replicas: 3}", prices) + tariffs
+    commit({"sales/archlint.yaml": sales, "depot/archlint.yaml": DEPOT})
+    edit("sales/archlint.yaml", "nodes: 3", "nodes: 1")
+    assert "Affects 'depot' (owner: depot-team), and the 'depot/quote' flow." in blocks_in(report())[0]
+
+
 def test_a_chart_value_has_its_full_path_in_every_format(report):
     template = CHART["chart/templates/web.yaml"].replace(".Values.replicaCount", ".Values.web.scale.count")
     values = "image: shop/web:1\nweb:\n  scale:\n    count: 6\n"

@@ -16,7 +16,7 @@ from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.findings.listed_edits import EditGroup
-    from archlint.engine.gate.attribution.edit_groups import EditGroups
+    from archlint.engine.gate.deciding.edit_groups import EditGroups
     from archlint.engine.gate.revision_pair import RevisionPair
     from archlint.engine.suppression.ignore_syntax import WrittenIgnore
 
@@ -37,7 +37,7 @@ class EditIgnores:
 
     def suppress(self, finding: ReportedFinding) -> Suppressed | None:
         ignore = next(filter(_has_reason, self._ignores_for(finding)), None)
-        if ignore is None or not self._is_allowed or self._why_refused(finding):
+        if ignore is None or not self._is_allowed or self._why_rejected(finding):
             return None
         return Suppressed("inline", without_credentials(ignore.reason), is_new=True, is_for_edit=True)
 
@@ -47,7 +47,7 @@ class EditIgnores:
             return
         if not self._is_allowed:
             yield not_counted_row("ignored", "not-allowed")
-        elif reason := self._why_refused(finding):
+        elif reason := self._why_rejected(finding):
             text = f"for this edit, but {reason}"
             yield EvidenceRow("ignored", text, "", text, is_refusal=True)
         else:
@@ -56,7 +56,7 @@ class EditIgnores:
     def needed_ignore(self, finding: ReportedFinding) -> NeededIgnore | None:
         """Return the `this edit:` comment that would suppress the finding, or None if none can."""
         group = self._groups.find(finding)
-        if group is None or not group.takes_comment or self._why_refused(finding):
+        if group is None or not group.takes_comment or self._why_rejected(finding):
             return None
         return NeededIgnore((finding.selector,), group.file, group.line, reason=f"{THIS_EDIT}: {PLACEHOLDER}")
 
@@ -71,7 +71,7 @@ class EditIgnores:
             if ignore.is_for(finding) and self._groups.group_edited_in(group.file, lines) is group:
                 yield ignore
 
-    def _why_refused(self, finding: ReportedFinding) -> str:
+    def _why_rejected(self, finding: ReportedFinding) -> str:
         """Return why no comment on its edit can accept the finding, or "" if one can."""
         # A finding in another team's system already has the waiver that it needs.
         lasting = next(iter(finding.needed_ignores), None) or self._lasting_ignore(replace(finding, suppressed=None))

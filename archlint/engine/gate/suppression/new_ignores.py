@@ -16,7 +16,12 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.findings.needed_ignores import PLACEHOLDER, NeededIgnore
+from archlint.engine.findings.needed_ignores import (
+    PLACEHOLDER,
+    WITHOUT_HASH_COMMENTS,
+    WITHOUT_IGNORE_COMMENTS,
+    NeededIgnore,
+)
 from archlint.engine.findings.results import EvidenceRow, ReportedFinding, Suppressed
 from archlint.engine.findings.sites import Site
 from archlint.engine.gate.matching.finding_keys import is_worse_for_gate
@@ -34,9 +39,6 @@ if TYPE_CHECKING:
     from archlint.system.elements import System
 
 _ADVISED_TERM = datetime.timedelta(days=90)
-_WITHOUT_IGNORE_COMMENTS = (".json", ".jsonc", ".bicep", ".bicepparam", ".xml")
-WITHOUT_HASH_COMMENTS = (*_WITHOUT_IGNORE_COMMENTS, ".js", ".ts", ".go", ".java", ".cs")
-"""An ignore in any changed file may name a finding in one of these."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -223,7 +225,7 @@ def _owner_of(file: str, site: Site, sites: Iterable[Site]) -> Site:
 
 def takes_no_comment(finding: ReportedFinding) -> bool:
     """Return whether the finding stands in a deployment file that can't hold an ignore comment."""
-    return finding.excerpt is not None and finding.file.endswith(_WITHOUT_IGNORE_COMMENTS)
+    return finding.excerpt is not None and finding.file.endswith(WITHOUT_IGNORE_COMMENTS)
 
 
 def _is_named_by_file(finding: ReportedFinding) -> bool:

@@ -8,7 +8,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from archlint.engine.gate.suppression.comment_lines import lines_that_take_comments
+from archlint.engine.gate.diff.comment_lines import lines_that_take_comments
 from tests.support.gate.by_edit import ALLOW, GATE, LIBRARY, MANIFEST, add_above, comments_in, paste_comments
 from tests.support.gate.repository import commit, edit, git
 from tests.support.gate.running import FILES, codes

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
-from archlint.engine.gate.suppression.new_ignores import WITHOUT_HASH_COMMENTS
+from archlint.engine.findings.needed_ignores import WITHOUT_HASH_COMMENTS
 from archlint.engine.live.ignore_comments import comments_in
 from archlint.importers.reading.files import ParsedFile
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cached_property
 from typing import TYPE_CHECKING
 
@@ -16,7 +16,7 @@ from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report, ReportedFinding
-    from archlint.engine.gate.deciding.new_findings import NewFindings
+    from archlint.engine.gate.revision_pair import RevisionPair
 
 Line = tuple[str, int]
 _WEAKENING_EFFECTS = ("weakened", "cut", "deleted")
@@ -28,10 +28,10 @@ class EditGroups:
     Suppressed and hidden findings count too, so that adding an ignore comment doesn't change the groups.
     """
 
-    def __init__(self, report: Report, new_findings: NewFindings) -> None:
-        self._change = new_findings.change
+    def __init__(self, report: Report, change: RevisionPair, is_new: Callable[[ReportedFinding], bool]) -> None:
+        self._change = change
         hidden = (finding for finding in report.subsumed if finding.hidden_by)
-        new = [finding for finding in (*report.findings, *hidden) if _is_grouped(finding, new_findings)]
+        new = [finding for finding in (*report.findings, *hidden) if _is_grouped(finding, is_new)]
         # Finding an edit spends the budget for trials, so the findings that will be shown go first.
         new.sort(key=lambda finding: finding.suppressed is not None)
         self._findings = {_id(finding): self._change.with_edits(replace(finding, suppressed=None)) for finding in new}
@@ -87,7 +87,7 @@ class EditGroups:
             if file in manifests:
                 yield from ((file, line) for line in lines)
                 continue
-            from archlint.engine.gate.suppression.comment_lines import lines_that_take_comments
+            from archlint.engine.gate.diff.comment_lines import lines_that_take_comments
 
             yield from ((file, line) for line in lines_that_take_comments(context.file(file), lines))
 
@@ -138,10 +138,10 @@ class EditGroups:
         return len(route) > 2 and not finding.elsewhere and self._change.causes(finding.system).touches(route)
 
 
-def _is_grouped(finding: ReportedFinding, new_findings: NewFindings) -> bool:
+def _is_grouped(finding: ReportedFinding, is_new: Callable[[ReportedFinding], bool]) -> bool:
     if finding.code in MANIFEST_ERRORS:
         return bool(finding.elsewhere)  # a reference of another team that an edit breaks
-    return new_findings.is_new(finding)
+    return is_new(finding)
 
 
 def _id(finding: ReportedFinding) -> object:
