@@ -17,13 +17,13 @@ repos:
         name: ruff check
         entry: ruff check --force-exclude
         language: python
-        additional_dependencies: ["ruff>=0.6"]
+        additional_dependencies: ["ruff>=0.17"]
         types_or: [python, pyi]
         require_serial: true
       - id: ruff-format
         name: ruff format
         entry: ruff format --check --force-exclude
         language: python
-        additional_dependencies: ["ruff>=0.6"]
+        additional_dependencies: ["ruff>=0.17"]
         types_or: [python, pyi]
         require_serial: true

@@ -1,9 +1,9 @@
 # archlint for pipelines: docker build -t archlint . && docker run --rm -v "$PWD:/repository:ro" archlint check
-FROM python:3.13-slim AS build
+FROM python:3.15-slim AS build
 COPY . /source
 RUN python -m pip wheel --no-cache-dir --wheel-dir /wheels "/source[rules]"
 
-FROM python:3.13-slim
+FROM python:3.15-slim
 RUN --mount=type=bind,from=build,source=/wheels,target=/wheels \
     python -m pip install --no-cache-dir --no-index --find-links /wheels "archlint[rules]" \
     && apt-get update && apt-get install --yes --no-install-recommends git && rm -rf /var/lib/apt/lists/* \

@@ -1,9 +1,9 @@
-# Every target works on a fresh clone with nothing but Python (3.11 or later), pip and make:
+# Every target works on a fresh clone with nothing but Python (3.15 or later), pip and make:
 # what a target needs is installed into .venv first.
 # The distribution's Python comes first: it is optimised with profiles. With pyenv's, the tests take a sixth longer.
-PYTHONS := /usr/bin/python3 python3 python3.14 python3.13 python3.12 python3.11
+PYTHONS := /usr/bin/python3 python3 python3.15
 IS_USABLE := import sys, venv, importlib.util as u; \
-	sys.exit(sys.version_info < (3, 11) or not (u.find_spec("ensurepip") or u.find_spec("pip")))
+	sys.exit(sys.version_info < (3, 15) or not (u.find_spec("ensurepip") or u.find_spec("pip")))
 PYTHON ?= $(firstword $(shell for python in $(PYTHONS); do $$python -c '$(IS_USABLE)' 2>/dev/null && echo $$python && break; done) python3)
 VENV := .venv
 BIN := $(VENV)/bin
@@ -81,7 +81,7 @@ schemas: $(VENV)/.dev ## regenerate from the code: schemas/, archlint/manifest/f
 	$(BIN)/python tools/schemas.py
 	$(BIN)/python tools/manual_page.py
 
-budget: $(VENV)/.dev ## lower the work budget to what typical runs do now; needs Python 3.11
+budget: $(VENV)/.dev ## lower the work budget to what typical runs do now; needs Python 3.15
 	$(BIN)/python tools/work_budget.py
 
 docs: | $(BIN)/python ## build the manual as an offline site: build/manual/site/index.html
@@ -113,7 +113,7 @@ clean: ## remove the environment and all caches
 
 # Some distributions ship Python without ensurepip; the pip that the machine has then fills the environment.
 $(BIN)/python:
-	@$(PYTHON) -c 'import sys; sys.exit("archlint needs Python 3.11 or later") if sys.version_info < (3, 11) else 0'
+	@$(PYTHON) -c 'import sys; sys.exit("archlint needs Python 3.15 or later") if sys.version_info < (3, 15) else 0'
 	@$(PYTHON) -m venv $(VENV) || { \
 		$(PYTHON) -m venv --clear --without-pip $(VENV) && \
 		$(PYTHON) -m pip --quiet --python $(BIN)/python install pip; }

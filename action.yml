@@ -30,7 +30,7 @@ runs:
     - id: python
       uses: actions/setup-python@v7
       with:
-        python-version: "3.13"
+        python-version: "3.15"
         update-environment: false # the job keeps its own Python
     - name: Delete an older report
       shell: bash
@@ -82,7 +82,7 @@ runs:
         ' | tr -d '\r') || return
           unset "${!UV_@}" # the job's own may name files of the checkout
           uv=$(mktemp -d "$RUNNER_TEMP/uv.XXXXXX")
-          install_with_pip --target "$uv" uv==0.13.15 || return
+          install_with_pip --target "$uv" uv==0.14.1 || return
           # As pip does, trust the certificates of the system, and take the best version of all indexes.
           "$uv/bin/uv" pip install --quiet --no-config --no-sources --cache-dir "$uv/cache" \
             --system-certs --index-strategy unsafe-best-match --python "$PYTHON" $options "$@"

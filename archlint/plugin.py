@@ -657,8 +657,9 @@ def _reject_unknown_traits(code: str, traits: object, limit_kind: object, asks: 
 def _annotations_of(function: CheckFunction) -> dict[str, Any]:
     try:
         return function.__annotations__
-    except NameError:  # Python 3.14 evaluates them only now, and a name may be imported for types alone
-        annotationlib = import_module("annotationlib")
+    except NameError:  # Python evaluates them only now, and a name may be imported for types alone
+        import annotationlib
+
         return dict(annotationlib.get_annotations(function, format=annotationlib.Format.STRING))
 
 

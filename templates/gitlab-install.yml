@@ -29,7 +29,7 @@
           for word in ast.literal_eval(value).split():
               print(f"--{name}={word}")
       ') || return
-        pip install --quiet uv==0.13.15 || return
+        pip install --quiet uv==0.14.1 || return
         if folder=$(fetch_commit "$1"); then shift && set -- "$folder" "$@"; fi
         python -P -m uv pip install --quiet --no-config --no-sources --cache-dir "$(mktemp -d)" \
           --python "$(command -v python)" --system-certs --index-strategy unsafe-best-match $options "$@"

@@ -1,7 +1,7 @@
 # Blocks a merge request that adds a risk. Needs ARCHLINT_SOURCE, plus ARCHLINT_GITLAB_TOKEN to comment. See docs/gate.md.
 # It repeats the steps in gitlab-install.yml, so it also works as a copy or with `include: remote`.
 archlint:
-  image: python:3.13
+  image: python:3.15
   variables:
     GIT_DEPTH: "0" # full history, to compare with the base commit
   script:
@@ -34,7 +34,7 @@ archlint:
           for word in ast.literal_eval(value).split():
               print(f"--{name}={word}")
       ') || return
-        pip install --quiet uv==0.13.15 || return
+        pip install --quiet uv==0.14.1 || return
         if folder=$(fetch_commit "$1"); then shift && set -- "$folder" "$@"; fi
         python -P -m uv pip install --quiet --no-config --no-sources --cache-dir "$(mktemp -d)" \
           --python "$(command -v python)" --system-certs --index-strategy unsafe-best-match $options "$@"

@@ -173,19 +173,6 @@ def test_no_pattern_takes_long_for_a_long_line() -> None:
             if takes_long(pattern, methods, SECONDS)] == []  # fmt: skip
 
 
-def repeats_a_group_possessively(node: Any) -> bool:
-    if isinstance(node, tuple) and node and node[0] is ops.POSSESSIVE_REPEAT:
-        body = node[1][2]
-        return len(body) > 1 or body[0][0] not in (ops.LITERAL, ops.NOT_LITERAL, ops.IN, ops.ANY)
-    return isinstance(node, tuple | list | parser.SubPattern) and any(map(repeats_a_group_possessively, node))
-
-
-def test_no_pattern_needs_a_late_patch_of_python() -> None:
-    """Before 3.11.5, as in Debian 12, `(?:ab)*+` matches wrongly (CPython, gh-106052). `(?>(?:ab)*)` means the same."""
-    assert repeats_a_group_possessively(parser.parse("x((?:ab)*+)|y"))
-    assert [own.pattern for own in uses() if repeats_a_group_possessively(parser.parse(own.pattern, own.flags))] == []
-
-
 @pytest.mark.parametrize(
     ("pattern", "method"),
     [

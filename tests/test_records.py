@@ -222,7 +222,6 @@ def test_annotations_need_not_be_text() -> None:
     assert pair(1)._asdict() == {"left": 1, "right": 2}
 
 
-@pytest.mark.skipif(sys.version_info < (3, 14), reason="earlier versions evaluate annotations at once")
 def test_annotations_may_name_what_is_not_defined_yet() -> None:
     names = defined(
         "from archlint.plugin import WARNING, Job, check\n"

@@ -95,8 +95,7 @@ def exported(revision: str) -> Path:
         folder.parent.mkdir(parents=True, exist_ok=True)
         unfinished = tempfile.mkdtemp(dir=folder.parent)
         with tarfile.open(fileobj=io.BytesIO(archive)) as tar:
-            tar.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
-            tar.extractall(unfinished)
+            tar.extractall(unfinished, filter="data")
         os.rename(unfinished, folder)
     return folder
 

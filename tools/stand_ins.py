@@ -67,13 +67,7 @@ def root_module(source: str, entry: Mapping[str, Any]) -> str:
 def install(root: Path, source: str, entry: Mapping[str, Any], clone: Path) -> None:
     modules = root / ".terraform" / "modules"
     with tarfile.open(fileobj=io.BytesIO(git(clone, "archive", entry.get("commit", "HEAD"), "*.tf"))) as tar:
-        # Only plain files, one by one: before Python 3.11.4, `extractall` has no filter.
-        for member in tar:
-            is_inside = not Path(member.name).is_absolute() and ".." not in Path(member.name).parts
-            if member.isfile() and is_inside and (content := tar.extractfile(member)):
-                file = modules / "real" / member.name
-                file.parent.mkdir(parents=True, exist_ok=True)
-                file.write_bytes(content.read())
+        tar.extractall(modules / "real", [member for member in tar if member.isfile()], filter="data")
     folder = f".terraform/modules/real/{source.partition('//')[2]}".rstrip("/")
     records = [{"Key": label, "Source": source, "Dir": folder} for label in entry["calls"]]
     (modules / "modules.json").write_text(json.dumps({"Modules": records}), encoding="utf-8")

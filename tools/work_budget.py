@@ -21,8 +21,8 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
 BUDGET = ROOT / "benchmarks" / "work_budget.tsv"
-PYTHON = (3, 11)
-"""The version that the counts are for. Later ones make no call for a comprehension."""
+PYTHON = (3, 15)
+"""The version that the counts are for. Versions differ in what makes a call."""
 WORK_OF_A_MODULE = 500
 TOLERANCE = 0.03
 TOO_MANY_MORE_MODULES = 10
@@ -229,7 +229,7 @@ def lower_budget(totals_by_run: Mapping[str, Totals], file: Path = BUDGET) -> in
 
 def main() -> int:
     if sys.version_info[:2] != PYTHON:
-        sys.exit(f"the budget is for Python {PYTHON[0]}.{PYTHON[1]}: run `make clean budget PYTHON=python3.11`")
+        sys.exit(f"the budget is for Python {PYTHON[0]}.{PYTHON[1]}: run `make clean budget PYTHON=python3.15`")
     return lower_budget({run.name: count_work(run).totals for run in RUNS})
 
 

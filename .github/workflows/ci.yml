@@ -15,7 +15,6 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        python: ["3.11", "3.12", "3.13", "3.14"]
         shard: [1, 2, 3]
     env:
       PYTHON: python # otherwise make prefers the system's
@@ -26,7 +25,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@v7
         with:
-          python-version: ${{ matrix.python }}
+          python-version: "3.15"
           cache: pip
           cache-dependency-path: .ci/constraints.txt
       - run: .ci/run
@@ -47,7 +46,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@v7
         with:
-          python-version: "3.13"
+          python-version: "3.15"
       - run: python -m pip install --constraint .ci/constraints.txt .
       - run: archlint check "examples/payments/*.yaml" --exit-zero
       - run: archlint check examples/bookshop --new-since HEAD --fail-on warning
@@ -67,7 +66,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@v7
         with:
-          python-version: "3.13"
+          python-version: "3.15"
           cache: pip
           cache-dependency-path: .ci/constraints.txt
       - run: python -m pip install --constraint .ci/constraints.txt -e ".[dev]"

@@ -5,11 +5,11 @@
 
 from __future__ import annotations
 
-import sys
 from collections import namedtuple
 from functools import cache
 from types import FunctionType
 from typing import TYPE_CHECKING, Any
+lazy from annotationlib import Format, call_annotate_function, get_annotate_from_class_namespace
 
 
 class _Methods:
@@ -36,13 +36,11 @@ def _template_class(length: int) -> Any:
 
 def annotations_of(namespace: dict[str, Any]) -> dict[str, Any]:
     """Return the annotations in the namespace of a class body."""
-    # Since Python 3.14 the body has a function that computes them (PEP 649).
-    if sys.version_info >= (3, 14) and "__annotations__" not in namespace:
-        from annotationlib import Format, call_annotate_function, get_annotate_from_class_namespace
-
-        annotate = get_annotate_from_class_namespace(namespace)
-        return call_annotate_function(annotate, Format.FORWARDREF) if annotate else {}
-    return dict(namespace.get("__annotations__", {}))
+    if "__annotations__" in namespace:
+        return dict(namespace["__annotations__"])
+    # Without `from __future__ import annotations`, the body has a function that computes them (PEP 649).
+    annotate = get_annotate_from_class_namespace(namespace)
+    return call_annotate_function(annotate, Format.FORWARDREF) if annotate else {}
 
 
 def _build_tuple_class(name: str, namespace: dict[str, Any]) -> type:

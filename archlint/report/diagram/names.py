@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Mapping
-from os.path import commonprefix
 
 from archlint.report.diagram.shapes import text_width
 
@@ -25,10 +24,15 @@ def shorten_names(rooms: Mapping[str, float], size: float) -> dict[str, str]:
     for name, text in labels.items():
         names_by_label[text].append(name)
     for names in (names for names in names_by_label.values() if len(names) > 1):
-        first_difference = len(commonprefix(names))  # noqa: RUF071
+        first_difference = _shared_prefix_length(names)
         labels.update({name: _shorten_around(name, first_difference, rooms[name], size) for name in names})
     _number_duplicates(labels, rooms, size)
     return labels
+
+
+def _shared_prefix_length(names: list[str]) -> int:
+    differences = (offset for offset, letters in enumerate(zip(*names, strict=False)) if len(set(letters)) > 1)
+    return next(differences, min(map(len, names)))
 
 
 def _number_duplicates(labels: dict[str, str], rooms: Mapping[str, float], size: float) -> None:
