@@ -151,5 +151,5 @@ def unless_undecided() -> Iterator[None]:
         yield
     except AbsentOperand:
         raise
-    except (NotApplicable, Unknown):
+    except NotApplicable, Unknown:
         pass

@@ -4,12 +4,9 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterable, Iterator
-from typing import TypeVar
-
-Item = TypeVar("Item")
 
 
-def unpaired(added: list[Item], removed: list[Item], keys: Iterable[Callable[[Item], Hashable]]) -> list[Item]:
+def unpaired[Item](added: list[Item], removed: list[Item], keys: Iterable[Callable[[Item], Hashable]]) -> list[Item]:
     """Return the `added` items that have no partner among the `removed` ones. The strictest key comes first."""
     for key in keys:
         still_added = list(_without_partner(added, removed, key))
@@ -18,7 +15,7 @@ def unpaired(added: list[Item], removed: list[Item], keys: Iterable[Callable[[It
     return added
 
 
-def _without_partner(items: list[Item], others: list[Item], key: Callable[[Item], Hashable]) -> Iterator[Item]:
+def _without_partner[Item](items: list[Item], others: list[Item], key: Callable[[Item], Hashable]) -> Iterator[Item]:
     partners = Counter(map(key, others))
     for item in items:
         partners[key(item)] -= 1

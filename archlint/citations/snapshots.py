@@ -33,7 +33,7 @@ def snapshot_of(tree: Tree, root: str) -> Snapshot:
             return CodeFile(path, Unreadable.MISSING)
         try:
             content = tree.content(location, MAX_BYTES + 1)
-        except (OSError, UsageError):  # no permission, or a partial clone lacks the object
+        except OSError, UsageError:  # no permission, or a partial clone lacks the object
             return CodeFile(path, Unreadable.DENIED)
         return CodeFile(path, content)
 

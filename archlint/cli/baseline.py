@@ -8,7 +8,7 @@ import sys
 from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -40,7 +40,6 @@ if TYPE_CHECKING:
     from archlint.engine.suppression.baseline_update import BaselineComparison, Update
     from archlint.engine.suppression.stale_entries import Search
 
-F = TypeVar("F", bound=Callable[..., Any])
 
 _OPTIONS = (
     paths_argument(),
@@ -71,7 +70,7 @@ _OPTIONS = (
 )  # fmt: skip
 
 
-def _run_options(function: F) -> F:
+def _run_options[F: Callable[..., Any]](function: F) -> F:
     """Add the options that all `baseline` commands share to a command."""
     for option in reversed(_OPTIONS):
         function = option(function)

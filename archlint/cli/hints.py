@@ -24,7 +24,7 @@ def source_of(path: Path) -> str | None:
     try:
         file = ParsedFile(path.name, decode(path.name, path.read_bytes()), str(path))
         return next((source for source in SOURCES if file.documents and importer_of(source).recognises(file)), None)
-    except (SourceError, OSError):
+    except SourceError, OSError:
         return None
 
 

@@ -118,7 +118,7 @@ def main(arguments: Sequence[str]) -> int:
     try:
         with debug_log():
             return _dispatch(arguments)
-    except (KeyboardInterrupt, click.Abort):
+    except KeyboardInterrupt, click.Abort:
         return exit_codes.INTERRUPTED
     except click.ClickException as error:
         shown = io.StringIO()

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -16,7 +16,6 @@ if TYPE_CHECKING:
     from archlint.prometheus.history import TimeSpan
     from archlint.prometheus.run import Monitoring
 
-F = TypeVar("F", bound=Callable[..., Any])
 
 _FILE = click.Path(exists=True, dir_okay=False)
 _OPTIONS = {
@@ -33,7 +32,7 @@ _OPTIONS = {
 _LONGEST_WINDOW, _LONGEST_TIMEOUT = "400d", "1h"
 
 
-def monitoring_options(function: F) -> F:
+def monitoring_options[F: Callable[..., Any]](function: F) -> F:
     """Add the options for Prometheus, such as --window and --token-file, to a command."""
     for option in reversed(_OPTIONS.values()):
         function = option(function)

@@ -187,7 +187,7 @@ def locked_for_update(path: str) -> Iterator[None]:
         import fcntl
 
         folder = os.open(os.path.dirname(os.path.realpath(path)), os.O_RDONLY)
-    except (ImportError, OSError):  # Windows; a folder that is not there yet
+    except ImportError, OSError:  # Windows; a folder that is not there yet
         yield
         return
     try:
@@ -233,7 +233,7 @@ def _columns(stream: TextIO) -> int:
         columns = (
             int(from_environment) if from_environment.isdecimal() else os.get_terminal_size(stream.fileno()).columns
         )
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return 0
     return columns and max(_MIN_COLUMNS, columns)
 

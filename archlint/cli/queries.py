@@ -8,7 +8,7 @@ import re
 import shlex
 import sys
 from collections.abc import Callable, Iterator
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -41,7 +41,6 @@ if TYPE_CHECKING:
 STANDARD_INPUT = "-"
 _NAME = re.compile(r"\w[\w.:/-]*(?<!\.yaml)(?<!\.yml)(?<!\.json)(?<!/)")
 
-F = TypeVar("F", bound=Callable[..., Any])
 
 _OPTIONS = (
     paths_argument(),
@@ -81,7 +80,7 @@ prices_option = click.option(
 )
 
 
-def gate_options(meaning: str, kind: Any = None, metavar: str | None = None) -> Callable[[F], F]:
+def gate_options[F: Callable[..., Any]](meaning: str, kind: Any = None, metavar: str | None = None) -> Callable[[F], F]:
     """Return a decorator that adds --fail-on and --exit-zero to a command.
 
     The `fail-on` of a configuration is about findings, and does not count here.
@@ -121,7 +120,7 @@ def answer_exit_code(
     return exit_codes.FINDINGS if fails or report.source_errors else exit_codes.CLEAN
 
 
-def query_options(function: F) -> F:
+def query_options[F: Callable[..., Any]](function: F) -> F:
     """Add PATHS and the shared options, such as --set, --from and --output, to a command."""
     for option in reversed(_OPTIONS):
         function = option(function)

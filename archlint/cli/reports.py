@@ -6,15 +6,12 @@ Somebody may have committed a report. After a run that fails, a pipeline must no
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import TypeVar
 
 import click
 
 from archlint.cli.output import delete_old_report, options_for_terminal, to_file, to_stdout
 from archlint.cli.parameters import STANDARD_OUTPUT, Output, output_of, parse_output_file
 from archlint.report import RenderOptions
-
-T = TypeVar("T")
 
 
 class ReportingCommand(click.Command):
@@ -62,7 +59,7 @@ def put(text: str, output: str | None, *, json: bool = False) -> None:
         to_stdout(text, "utf-8" if json else None)
 
 
-def put_answer(context: click.Context, kind: str, answer: T, as_text: Callable[[T, RenderOptions], str]) -> None:
+def put_answer[T](context: click.Context, kind: str, answer: T, as_text: Callable[[T, RenderOptions], str]) -> None:
     """Write the result of an analysis command as JSON, or as text with the same colour and width rules as `check`."""
     from archlint.report.analysis.encoding import as_json
 

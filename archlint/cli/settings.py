@@ -6,7 +6,7 @@ import json
 import os
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 import click
 from click.core import ParameterSource
@@ -26,7 +26,6 @@ if TYPE_CHECKING:
     from archlint.knowledge.metrics.mapping import MetricMapping
     from archlint.system.elements import System
 
-F = TypeVar("F", bound=Callable[..., Any])
 
 COMMAND_LINE = "command line"
 DEFAULT = "default"
@@ -47,7 +46,7 @@ _OPTIONS = (
 )  # fmt: skip
 
 
-def configuration_options(function: F) -> F:
+def configuration_options[F: Callable[..., Any]](function: F) -> F:
     """Add --config, --isolated, --exclude and --force-exclude to a command."""
     for option in reversed(_OPTIONS):
         function = option(function)

@@ -6,7 +6,7 @@ import datetime
 import os
 from collections.abc import Callable, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -26,7 +26,6 @@ if TYPE_CHECKING:
     from archlint.importers.importing import Imported, SourceRequest
     from archlint.importers.selection.record import Choice
 
-F = TypeVar("F", bound=Callable[..., Any])
 
 STANDARD_INPUT = "-"
 
@@ -59,7 +58,7 @@ CHOICES = ("env", *_CHOICES_OF_FILES)
 """The parameters of `choice_options`."""
 
 
-def choice_options(function: F) -> F:
+def choice_options[F: Callable[..., Any]](function: F) -> F:
     """Add --env, --values, --var-file and --charts to a command."""
     for option in reversed(_CHOICES):
         function = option(function)

@@ -11,7 +11,7 @@ from collections.abc import Callable, Collection, Container, Hashable, Iterable,
 from datetime import date
 from functools import cache, partial
 from operator import attrgetter
-from typing import TYPE_CHECKING, Generic, TypeVar
+from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits.filling import read_settings
@@ -37,15 +37,13 @@ if TYPE_CHECKING:
     from archlint.plugin import Check
     from archlint.system.elements import Element, Path, System
 
-_Edit = TypeVar("_Edit", bound=Hashable)
 
-
-class Trials(Generic[_Edit]):
+class Trials[Edit: Hashable]:
     """Tries changes of the same systems. `check` runs the named checks on a copy with edits, once for each list."""
 
     def __init__(
         self,
-        check: Callable[[tuple[_Edit, ...]], Sequence[ReportedFinding]],
+        check: Callable[[tuple[Edit, ...]], Sequence[ReportedFinding]],
         is_worse: Callable[[ReportedFinding, ReportedFinding], bool],
         same_risk: Callable[[ReportedFinding], Hashable] = attrgetter("fingerprint"),
     ) -> None:
@@ -53,7 +51,7 @@ class Trials(Generic[_Edit]):
         self._is_worse = is_worse
         self._same_risk = same_risk
 
-    def try_change(self, edits: Iterable[_Edit], since: tuple[_Edit, ...] = ()) -> Effect[ReportedFinding]:
+    def try_change(self, edits: Iterable[Edit], since: tuple[Edit, ...] = ()) -> Effect[ReportedFinding]:
         """Return the effect of the edits, compared with the systems as they are, or with the edits `since`."""
         return Effect(self.findings(tuple(edits)), partial(self.findings, since), self._is_worse, self._same_risk)
 

@@ -160,7 +160,7 @@ class Revision:
         if old.is_file(path) and new.is_file(path) and not has_link:
             try:
                 return old.content(path, _MAX_COMPARED_BYTES) != new.content(path, _MAX_COMPARED_BYTES)
-            except (OSError, UsageError):  # the reader that needs the file reports the error
+            except OSError, UsageError:  # the reader that needs the file reports the error
                 return True
         # Only paths that may differ get here, so any other file counts as changed, as does a redirected link.
         return old.is_file(path) or new.is_file(path) or old.real(path) != new.real(path)

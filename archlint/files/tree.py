@@ -28,7 +28,7 @@ class Tree:
         """Return whether the path leads to a file, a folder or something else, or None if nothing is there."""
         try:
             mode = os.stat(path).st_mode
-        except (OSError, ValueError):
+        except OSError, ValueError:
             return None
         if stat.S_ISREG(mode):
             return "file"

@@ -58,7 +58,7 @@ class LoadMultiplier:
         if isinstance(value, str | int | float | None):
             return value
         if isinstance(value, list):
-            items = list(map(self._with_scaled_loads, value, halved))
+            items = list(map(self._with_scaled_loads, value, halved, strict=False))
             return value if all(new is old for new, old in zip(items, value, strict=True)) else items
         if isinstance(value, dict):
             changed = self._scaled_entries(value, halved.get)

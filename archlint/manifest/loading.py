@@ -165,7 +165,7 @@ def as_corrected(document: Document) -> tuple[Loaded, CorrectedTree] | None:
     data = spelled_out(diagnosis.tree.data)
     try:
         manifest = compiled(data) if diagnosis.is_complete else None
-    except (ValueError, KeyError):
+    except ValueError, KeyError:
         return None
     return None if manifest is None else (Loaded(replace(document, data=data), manifest), diagnosis.tree)
 

@@ -54,7 +54,7 @@ def _compile_or_diagnose(document: Document, known: Known | None) -> tuple[Manif
     """Return the manifest if the fast path can read it, else None and the diagnosed problems."""
     try:
         return compiled(document.data or {}, known), []
-    except (ValueError, KeyError):  # `diagnose` produces the messages
+    except ValueError, KeyError:  # `diagnose` produces the messages
         pass
     from archlint.manifest.diagnosis import diagnose
 

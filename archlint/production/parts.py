@@ -389,7 +389,7 @@ class Part:
             return None
         try:
             number = float(self.value)
-        except (ValueError, OverflowError):
+        except ValueError, OverflowError:
             return None
         return number if abs(number) < 1e300 else None  # the comparison is also false for NaN
 

@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import Generic, TypeVar
 
 from archlint.production.objects import texts_of
 from archlint.production.parts import Part
 from archlint.records import dataclass
 
 Labels = Mapping[str, str]
-T = TypeVar("T")
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,7 +72,7 @@ def selector_of(part: Part) -> Selector | None:
     return Selector(texts_of(part["matchLabels"]), tuple(requirements))
 
 
-class Labelled(Generic[T]):
+class Labelled[T]:
     """An index of things by namespace and label, to find what a selector selects without testing all."""
 
     def __init__(self, things: Iterable[tuple[str, Labels, T]]) -> None:

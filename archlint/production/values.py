@@ -206,7 +206,7 @@ class Value:
         key_span, value_span = self._spans()
         try:
             data = json.loads(template)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             return Value(Part(self.part.file, None, key_span, value_span), self.known)
         targets = self.part.value.targets if isinstance(self.part.value, Link) else ()
         placed = _with_positions(data, value_span, targets)

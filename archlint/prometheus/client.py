@@ -15,7 +15,7 @@ from email.message import Message
 from http.client import HTTPException
 from itertools import islice
 from threading import Thread
-from typing import Any, TypeVar
+from typing import Any
 from urllib.error import HTTPError, URLError
 from urllib.parse import SplitResult, unquote, urlencode, urlsplit, urlunsplit
 from urllib.request import HTTPRedirectHandler, HTTPSHandler, ProxyHandler, Request, build_opener
@@ -25,8 +25,6 @@ from archlint.manifest.text.credentials import HIDDEN, without_credentials
 from archlint.queries.monitoring.promql import with_offset
 from archlint.records import dataclass
 
-T = TypeVar("T")
-R = TypeVar("R")
 Labels = Mapping[str, str]
 Points = dict[int, float]
 """Values by Unix time. Values that are not finite numbers are left out."""
@@ -200,7 +198,7 @@ class Client:
         except (AttributeError, KeyError, OverflowError, TypeError, ValueError) as error:
             raise self._error("returned a response that isn't in the Prometheus API format") from error
 
-    def each(self, ask: Callable[[T], R], items: Iterable[T]) -> Iterator[R]:
+    def each[T, R](self, ask: Callable[[T], R], items: Iterable[T]) -> Iterator[R]:
         """Yield `ask(item)` for each item in order, running a few in parallel."""
         waiting = iter(items)
         while started := [_run_in_thread(ask, item) for item in islice(waiting, self._parallel_queries)]:
@@ -312,7 +310,7 @@ class Client:
         """Return the `data` of a successful response. Raises ServerError for a failed or partial one."""
         try:
             content = json.loads(response.body)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             content = None
         if response.status != 200 or not isinstance(content, dict) or content.get("status") != "success":
             raise self._error_for_response(response, content if isinstance(content, dict) else {})
@@ -442,7 +440,7 @@ def _classic_buckets(histograms: Iterable[tuple[float, Any]]) -> Iterator[tuple[
             yield {"le": str(bound)}, {round(timestamp): count}
 
 
-def _run_in_thread(work: Callable[[T], R], item: T) -> Future[R]:
+def _run_in_thread[T, R](work: Callable[[T], R], item: T) -> Future[R]:
     """Start `work(item)` in a thread and return the future of its result."""
     future: Future[R] = Future()
 

@@ -6,7 +6,7 @@ import math
 from collections import Counter
 from collections.abc import Container, Iterable, Iterator, Mapping
 from itertools import pairwise
-from typing import TYPE_CHECKING, Literal, TypeAlias
+from typing import TYPE_CHECKING, Literal
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
@@ -25,8 +25,8 @@ if TYPE_CHECKING:
     from archlint.queries.bottlenecks import CapacityLimit
     from archlint.queries.headroom import Headroom
 
-Kind: TypeAlias = Literal["call", "message", "fallback", "needs"]
-By: TypeAlias = Literal["team", "zone", "none"]
+type Kind = Literal["call", "message", "fallback", "needs"]
+type By = Literal["team", "zone", "none"]
 
 USERS, OUTSIDE = "users", "outside"
 """The groups of the system's callers, and of the services that others run for it."""

@@ -6,7 +6,7 @@ import math
 from collections.abc import Iterable, Iterator
 from functools import cache, cached_property, partial
 from operator import attrgetter
-from typing import Literal, TypeAlias, get_args
+from typing import Literal, get_args
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.domains import Domain
@@ -50,10 +50,10 @@ from archlint.system.elements import (
 )
 from archlint.system.naming import name_targets
 
-State: TypeAlias = Literal[
+type State = Literal[
     "down", "partly down", "at risk", "interrupted", "degraded", "slower", "late", "not known", "untouched"
 ]
-STATES: tuple[State, ...] = get_args(State)
+STATES: tuple[State, ...] = get_args(State.__value__)
 """The worst first."""
 
 FAILING = ("down", "partly down")
@@ -61,9 +61,9 @@ FAILING = ("down", "partly down")
 QUIET = ("late", "not known", "untouched")
 """States in which users are not known to notice anything yet."""
 
-_CallTarget: TypeAlias = tuple[Element | None, Component]
+type _CallTarget = tuple[Element | None, Component]
 """A call or other dependency, and one component that serves it."""
-_Effect: TypeAlias = tuple[State, tuple[str, ...], str]
+type _Effect = tuple[State, tuple[str, ...], str]
 """A state, the path to its cause, and the reason."""
 
 

@@ -18,7 +18,7 @@ class _Methods:
     def _replace(self: Any, /, **changes: Any) -> Any:
         """Return a copy of the tuple with the given fields changed."""
         # For each field, `changes.pop(name, current_value)` picks the value. Only unknown names remain afterwards.
-        changed = self._make(map(changes.pop, self._fields, self))
+        changed = self._make(map(changes.pop, self._fields, self, strict=False))
         if changes:
             raise ValueError(f"{type(self).__name__} has no field {', '.join(changes)}")
         return changed

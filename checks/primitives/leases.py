@@ -372,7 +372,7 @@ def advise_lease_for_late_commit(consume: Consume, analyses: Analyses) -> Remedy
         lease = _lease_while_held(consume, consume.topic, analyses)
     except AbsentOperand:
         raise
-    except (NotApplicable, Unknown):
+    except NotApplicable, Unknown:
         return ""
     worst = _longest_work_beyond(lease, _work_times(consume, lease, analyses))
     if worst is None:

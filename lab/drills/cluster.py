@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping
-from typing import Any, ClassVar, Generic, Protocol, TypeVar
+from typing import Any, ClassVar, Protocol
 
 from lab.claims import THEN, Values
 from lab.drills.links import Address, Link
@@ -26,10 +26,7 @@ class Database(Protocol):
     def rows(self) -> set[int]: ...
 
 
-NodeT = TypeVar("NodeT", bound=Database)
-
-
-class Cluster(ABC, Generic[NodeT]):
+class Cluster[NodeT: Database](ABC):
     """A stock primary with asynchronous standbys, each behind a link of its own.
 
     `INSTRUCTIONS` has what a reader does for each printed phrase. Nothing else changes the servers.

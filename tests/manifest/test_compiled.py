@@ -51,7 +51,7 @@ def document(data: dict[str, Any]) -> Document:
 def through_plans(data: dict[str, Any]) -> Manifest | None:
     try:
         return without_models(data)
-    except (ValueError, KeyError):
+    except ValueError, KeyError:
         return None
 
 

@@ -81,7 +81,7 @@ def changed(tree, path, value):
 def is_valid(document, known=None):
     try:
         compiled(spelled_out(document), known)
-    except (ValueError, KeyError):
+    except ValueError, KeyError:
         return False
     return True
 

@@ -34,7 +34,7 @@ def products_of_others(values: Sequence[float]) -> list[float]:
     # Entry i is the product of the values after i. The slice drops the total and restores the order.
     suffix_products = list(accumulate(reversed(values), mul, initial=1.0))[-2::-1] if values else []
     prefix_products = accumulate(values, mul, initial=1.0)
-    return list(map(mul, prefix_products, suffix_products))
+    return list(map(mul, prefix_products, suffix_products, strict=False))
 
 
 class Exact:

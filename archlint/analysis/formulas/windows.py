@@ -110,5 +110,5 @@ def _chance_with_many_kinds(kinds: tuple[Failing, ...], window: float, budget: f
         for _ in _EULER_WEIGHTS:
             partial_sums.append(partial_sums[-1] + term(len(partial_sums)))
         previous = estimate
-        estimate = math.fsum(map(mul, _EULER_WEIGHTS, partial_sums[-len(_EULER_WEIGHTS) :]))
+        estimate = math.fsum(map(mul, _EULER_WEIGHTS, partial_sums[-len(_EULER_WEIGHTS) :], strict=False))
     return min(1.0, max(0.0, round(estimate, DIGITS)))

@@ -303,7 +303,7 @@ def _spec_with(component: Component | Call, field: str, value: Any) -> object | 
         value["to"] = "target"  # a placeholder, because the reader requires `to`
     try:
         spec: object = section_reader(type(component.spec).__name__)(value)
-    except (KeyError, ValueError):
+    except KeyError, ValueError:
         return None
     return spec
 

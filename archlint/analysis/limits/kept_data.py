@@ -154,5 +154,5 @@ def _is_compressed(topic: Topic, settings: HasSettings) -> bool:
 def _float_or_none(value: object) -> float | None:
     try:
         return float(value)  # type: ignore[arg-type]  # text that is no number raises
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return None

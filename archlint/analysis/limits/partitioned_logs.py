@@ -238,7 +238,7 @@ def _as_integer(configured: SettingValue | None) -> SettingValue | None:
     """Return the setting with its value as an integer, or None if it is absent or no integer."""
     try:
         return configured and configured._replace(value=int(configured.value))
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return None
 
 

@@ -134,7 +134,7 @@ def is_report(text: str, format: str) -> bool:
     text = _COLOUR.sub("", text).lstrip("\ufeff").replace("\r\n", "\n").strip("\n")
     try:
         return not text.strip() or _SHAPES.get(format, _is_text_report)(text)
-    except (ValueError, LookupError, TypeError, RecursionError):  # no JSON, or JSON with other keys
+    except ValueError, LookupError, TypeError, RecursionError:  # no JSON, or JSON with other keys
         return False
 
 

@@ -11,9 +11,8 @@ from enum import Enum
 from functools import cache
 from operator import attrgetter
 from types import UnionType
-from typing import Any, TypeVar, cast, get_args, get_origin
+from typing import Any, cast, get_args, get_origin
 
-T = TypeVar("T")
 Convert = Callable[[Any], Any]
 _SCALARS = frozenset({str, int, float, bool, type(None)})
 
@@ -26,7 +25,7 @@ def to_json_data(value: Any) -> Any:
     return [item if type(item) in _SCALARS else to_json_data(item) for item in items]
 
 
-def from_json_data(record_class: type[T], data: Any) -> T:
+def from_json_data[T](record_class: type[T], data: Any) -> T:
     """Rebuild a record of this class from the output of `to_json_data`."""
     record: T = _record_decoder(cast(Any, record_class))(data)
     return record

@@ -204,7 +204,7 @@ class ReportCache:
         try:
             draft_keys = [draft_key(read(source.content, source.name), request) for source in live]
             options = options_key(request), exclusion_key(request.exclude), os.getcwd()
-        except (JoinError, OSError):
+        except JoinError, OSError:
             return ""
         texts = [(source.name, source.content, source.is_other) for source in sources]
         return self._cache.key((options, draft_keys, texts))

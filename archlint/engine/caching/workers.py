@@ -7,9 +7,7 @@ import os
 import signal
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from typing import Any, BinaryIO, NoReturn, TypeVar
-
-T = TypeVar("T")
+from typing import Any, BinaryIO, NoReturn
 
 MAX_WORKERS = 8
 """Each worker links the neighbours of its systems again, so more workers gain little and use much memory."""
@@ -22,7 +20,7 @@ def cores() -> int:
     return min(MAX_WORKERS, len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1)
 
 
-def spread(work: Callable[[T], Any], shares: Sequence[T]) -> list[Any]:
+def spread[T](work: Callable[[T], Any], shares: Sequence[T]) -> list[Any]:
     """Call `work` on each share in parallel processes, and return the results in the order of the shares.
 
     This process does the first share, and any share whose worker gave no answer.
@@ -44,7 +42,7 @@ def spread(work: Callable[[T], Any], shares: Sequence[T]) -> list[Any]:
 class _Worker:
     """A forked process that works on one share and sends the result through a pipe."""
 
-    def __init__(self, work: Callable[[T], Any], share: T) -> None:
+    def __init__[T](self, work: Callable[[T], Any], share: T) -> None:
         """Fork a process that runs `work(share)`. Raises OSError if no process can be started."""
         read_end, write_end = os.pipe()
         with open(write_end, "wb") as answer:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal
 
 from archlint.engine.configuration.file import Mistake
 from archlint.engine.running.profiles import PROFILES
@@ -169,7 +169,7 @@ class Anything:
         return {}
 
 
-Kind: TypeAlias = Text | Matchers | Texts | Flag | Table | Fields | Anything
+type Kind = Text | Matchers | Texts | Flag | Table | Fields | Anything
 """The type of a key."""
 
 _MATCHER = r""" *+[A-Za-z_][A-Za-z0-9_]*+ *+(=~|!~|!=|=) *+"((?>(?:[^"\\\n]|\\[\\"])*))" *+"""

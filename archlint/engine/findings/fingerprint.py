@@ -62,7 +62,7 @@ def route_steps(route: str) -> Route:
     """
     try:
         first, *rest = [f"{part.name}#{part.twin}" if part.twin > 1 else part.name or "" for part in parse_route(route)]
-    except (FieldPathError, ValueError):
+    except FieldPathError, ValueError:
         return (route,)
     return (COMPONENT if first in COMPONENT_SECTIONS else first, *rest)
 

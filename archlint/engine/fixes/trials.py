@@ -122,7 +122,7 @@ def with_values(file: Loaded, values: Sequence[AdvisedValue], read: ReadValues |
     try:
         # Not `load_document`: to word a problem it imports pydantic, which takes longer than the whole run.
         return Loaded(changed, compiled(changed.data or {}))
-    except (ValueError, KeyError):
+    except ValueError, KeyError:
         assignments = ", ".join(f"{value.path}={value.value}" for value in values)
         raise UnfitValueError(f"the manifest is not valid with {assignments}") from None
 

@@ -142,7 +142,7 @@ def _errors_without_text(check: Check) -> Iterator[None]:
     # The text of an exception may quote a file, and so a password.
     try:
         yield
-    except (Unknown, NotApplicable, CheckError):
+    except Unknown, NotApplicable, CheckError:
         raise
     except (Exception, SystemExit) as error:
         from traceback import walk_tb

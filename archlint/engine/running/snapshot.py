@@ -100,7 +100,7 @@ def _is_unchanged(saved: _SavedContainer) -> bool:
         return False
     before = saved.held.values() if isinstance(saved.held, dict) else saved.held
     after = current.values() if isinstance(current, dict) else current
-    return len(current) == len(saved.held) and all(map(operator.is_, before, after))
+    return len(current) == len(saved.held) and all(map(operator.is_, before, after, strict=False))
 
 
 def _restore_contents(saved: _SavedContainer) -> None:

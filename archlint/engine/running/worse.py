@@ -8,7 +8,7 @@ Each caller that differs from the defaults says why, next to its argument.
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Sequence
-from typing import TYPE_CHECKING, Generic, TypeVar
+from typing import TYPE_CHECKING
 
 from archlint.records import NamedTuple, dataclass
 
@@ -16,7 +16,6 @@ if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
     from archlint.plugin import Severity
 
-_Finding = TypeVar("_Finding")
 
 TOLERANCE = 1.1
 """An existing risk is reported again when its exposure grows by more than this factor."""
@@ -56,15 +55,15 @@ def has_worsened(exposure: float | None, before: float | None, tolerance: float 
 
 
 @dataclass(frozen=True, slots=True)
-class Effect(Generic[_Finding]):
+class Effect[Finding]:
     """What a change does to the findings. `before` is a function, because a change with no finding needs no run."""
 
-    after: Sequence[_Finding]
-    before: Callable[[], Iterable[_Finding]]
-    is_worse: Callable[[_Finding, _Finding], bool]
-    same_risk: Callable[[_Finding], Hashable]
+    after: Sequence[Finding]
+    before: Callable[[], Iterable[Finding]]
+    is_worse: Callable[[Finding, Finding], bool]
+    same_risk: Callable[[Finding], Hashable]
 
-    def new_or_worse(self) -> list[_Finding]:
+    def new_or_worse(self) -> list[Finding]:
         """Return the findings that the change adds or worsens, compared with each risk's last earlier finding."""
         known = {self.same_risk(old): old for old in self.before()} if self.after else {}
         findings = []

@@ -176,7 +176,7 @@ def _waiver_identity(
 
 def _is_prefix_of(route: Sequence[FieldPathStep], path: Sequence[FieldPathStep]) -> bool:
     """Return whether `path` is at or below the waiver's `route`."""
-    return len(route) <= len(path) and all(map(_part_matches, route, path))
+    return len(route) <= len(path) and all(map(_part_matches, route, path, strict=False))
 
 
 def _part_matches(part: FieldPathStep, step: FieldPathStep) -> bool:

@@ -40,7 +40,7 @@ def _json_span(text: str) -> tuple[int, int]:
         return 0, len(text)
     try:
         return line_break + 1, json.JSONDecoder().raw_decode(text, line_break + 1)[1]
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return 0, len(text)
 
 
@@ -54,7 +54,7 @@ def _is_json_sequence(error: json.JSONDecodeError, text: str) -> bool:
         while index < len(text):
             index = decoder.raw_decode(text, index)[1]
             index += len(text[index:]) - len(text[index:].lstrip())
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return False
     return True
 

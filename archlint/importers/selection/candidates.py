@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence, Set
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from archlint.importers.selection.layout import Layout
 from archlint.importers.selection.record import Entry
 from archlint.records import dataclass, field
-
-C = TypeVar("C")
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,7 +35,7 @@ class Evidence:
 NO_EVIDENCE = Evidence()
 
 
-class Candidates(Generic[C]):
+class Candidates[C]:
     """The candidates of one selection. `left` are the paths or records that no rule has set aside so far."""
 
     def __init__(self, layout: Layout, left: Iterable[C], evidence: Evidence = NO_EVIDENCE) -> None:
@@ -49,18 +47,18 @@ class Candidates(Generic[C]):
         """How each candidate spells the environment that is read, if its name includes it."""
 
 
-RuleMatches = Iterable[tuple[C, str]]
+type RuleMatches[C] = Iterable[tuple[C, str]]
 """The candidates that a rule applies to, each with a detail for its reason, such as its environment."""
 Condition = dict[type, Callable[[Candidates[Any]], RuleMatches[Any]]]
 """The function that finds a rule's matches, by the type of candidate."""
 
 
-def among(kind: type[C], finds: Callable[[Candidates[C]], RuleMatches[C]]) -> Condition:
+def among[C](kind: type[C], finds: Callable[[Candidates[C]], RuleMatches[C]]) -> Condition:
     """Return a condition for a rule that compares all candidates of a type with each other."""
     return {kind: finds}
 
 
-def each(kind: type[C], holds: Callable[[Layout, C], str | bool | None]) -> Condition:
+def each[C](kind: type[C], holds: Callable[[Layout, C], str | bool | None]) -> Condition:
     """Return a condition for a rule that tests one candidate at a time. A text from `holds` is the detail."""
 
     def find_matches(candidates: Candidates[C]) -> RuleMatches[C]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import NoReturn, TypeVar, cast
+from typing import NoReturn, cast
 
 from archlint.files.inventory import UnreadInput, UnreadPart
 from archlint.files.log import debug
@@ -17,8 +17,6 @@ from archlint.importers.selection.record import Entry, Inventory
 from archlint.importers.selection.repository import Repository
 from archlint.production.parts import Origin, SourceFile
 from archlint.records import replace
-
-T = TypeVar("T")
 
 
 class NotIsolatedError(Exception):
@@ -59,7 +57,7 @@ class _IsolatedRepository(Repository):
         raise NotIsolatedError
 
 
-def in_isolation(
+def in_isolation[T](
     whole: Repository, folder: str, facts: object, expand: Callable[[Repository], T], kinds: Sequence[type]
 ) -> T | None:
     """Run `expand` on a fresh view of the repository, and cache its result by the files that it reads.

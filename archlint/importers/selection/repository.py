@@ -15,7 +15,7 @@ from archlint.files.gitignore import Rules
 from archlint.files.keys import exclusion_key
 from archlint.files.live_manifests import is_live
 from archlint.importers.selection.alternatives import not_chosen
-from archlint.importers.selection.candidates import NO_EVIDENCE, C, Candidates, Evidence
+from archlint.importers.selection.candidates import NO_EVIDENCE, Candidates, Evidence
 from archlint.importers.selection.environments import read_path
 from archlint.importers.selection.evidence import Alternative, Candidate, ManifestFolder
 from archlint.importers.selection.files import EncryptedError, Files, NoTextError
@@ -263,7 +263,7 @@ class Repository(Layout):
         """Record that a path is set aside, with its verdict."""
         self._record(path, replace(verdict, path=self.shown(path)))
 
-    def _apply_rules(
+    def _apply_rules[C](
         self, candidates: Candidates[C], place_of: Callable[[C], Candidate], are_read: bool = True
     ) -> list[tuple[C, Entry]]:
         """Apply the rules to the candidates, and return those that are set aside, with their verdicts.
@@ -290,7 +290,7 @@ class Repository(Layout):
             self._record_environments(candidates, verdicts, place_of, are_read=are_read)
         return list(verdicts.items())
 
-    def _record_environments(
+    def _record_environments[C](
         self, candidates: Candidates[C], rejected: dict[C, Entry], place_of: Callable[[C], Candidate], *, are_read: bool
     ) -> None:
         """Record the environments of rejected candidates as passed over, and those of the rest as taken if read."""

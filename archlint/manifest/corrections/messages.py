@@ -242,7 +242,7 @@ def _parse_error(slot: SchemaNode, value: object) -> ValueError | None:
         return None
     try:
         reader((slot.main_field or slot).plan)(value)
-    except (Deviation, KeyError, WrongFormError):
+    except Deviation, KeyError, WrongFormError:
         return None  # another kind of value altogether, not a malformed quantity
     except ValueError as error:
         return error

@@ -96,7 +96,7 @@ def section_reader(type_name: str) -> Reader:
 def can_read(plan: Plan, value: object) -> bool:
     try:
         reader(plan)(value)
-    except (ValueError, KeyError):
+    except ValueError, KeyError:
         return False
     return True
 

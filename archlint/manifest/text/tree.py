@@ -30,7 +30,7 @@ def value_at(data: Any, path: Path) -> Any:
             return ABSENT
         try:
             data = data[step]  # type: ignore[index]  # a key where an index is expected is a TypeError
-        except (KeyError, IndexError, TypeError):
+        except KeyError, IndexError, TypeError:
             return ABSENT
     return data
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from difflib import get_close_matches
-from typing import Generic, TypeVar
 
 from archlint.name_words import words_of_name
 from archlint.production.certainty import is_certain
@@ -15,12 +14,11 @@ from archlint.production.selectors import Labelled, Selector, selector_of
 from archlint.production.verdicts import NoEffect
 from archlint.production.workloads import SCALED, Workload
 
-W = TypeVar("W", bound=Workload)
 _TYPO_SIMILARITY = 0.85
 """The ratio of difflib that allows one missing or wrong letter in a word."""
 
 
-class Strays(Generic[W]):
+class Strays[W: Workload]:
     """Finds the workload that a safeguard is meant for, although it names or selects none."""
 
     def __init__(self, pods: Labelled[W], objects: Objects, *, is_all_read: bool) -> None:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import datetime
 import math
-from typing import TypeAlias
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.flow_sets import FlowSets
@@ -24,7 +23,7 @@ MAX_MONTHS = 1200
 BENCHMARK_CHECK = "LIM010"
 """The check that compares load with a capacity estimated from published benchmarks."""
 
-Resource: TypeAlias = tuple[Place, str, str]
+type Resource = tuple[Place, str, str]
 """A place, the resource that is full there, and the key of the finding."""
 
 

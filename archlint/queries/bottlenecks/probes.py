@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Mapping, Sequence
-from typing import TypeAlias
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.onset import WIDTH, Use, is_over, onset
@@ -33,7 +32,7 @@ JUST_BELOW = 1 - 2 * WIDTH
 JUST_ABOVE = 1 + 2 * WIDTH
 """Factors for the loads just below and just above a limit, where the check must confirm it."""
 
-FindingKey: TypeAlias = tuple[str, Place, str]
+type FindingKey = tuple[str, Place, str]
 """The identity of a finding: its code, its place and its own key."""
 
 

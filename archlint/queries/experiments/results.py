@@ -36,7 +36,7 @@ class ExperimentRun:
         """Parse the file. Raises UsageError for any other kind of file."""
         try:
             self.data = as_dict(json.loads(text))
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             self.data = {}
         self.name = name
         self.is_journal = "experiment" in self.data

@@ -45,7 +45,7 @@ def accepts(matcher: re.Match[str], value: str) -> bool | None:
         if "~" in operator and "[:" in text:  # Python has no POSIX classes such as [:alpha:]
             return None
         is_equal = bool(re.fullmatch(text, value, re.DOTALL)) if "~" in operator else text == value
-    except (ValueError, re.error):
+    except ValueError, re.error:
         return None
     return is_equal != operator.startswith("!")
 

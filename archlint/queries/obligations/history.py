@@ -74,7 +74,7 @@ def _versions(file: str) -> list[bytes]:
     try:
         repository = repository_around(path.parent)
         return repository.versions(path.relative_to(repository.root).as_posix(), COMMITS)
-    except (UsageError, ValueError):
+    except UsageError, ValueError:
         return []
 
 

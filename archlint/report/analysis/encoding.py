@@ -13,7 +13,7 @@ from dataclasses import fields
 from functools import cache, cached_property
 from itertools import chain, repeat
 from json.encoder import encode_basestring
-from typing import Any, Literal, Union, get_args, get_origin, get_type_hints
+from typing import Any, Literal, TypeAliasType, Union, get_args, get_origin, get_type_hints
 
 from archlint.version import VERSION
 
@@ -139,6 +139,8 @@ _JSON_TYPES = {str: "string", float: "number", int: "integer", bool: "boolean", 
 
 
 def _type_schema(hint: Any) -> dict[str, Any]:
+    if isinstance(hint, TypeAliasType):
+        return _type_schema(hint.__value__)
     origin = get_origin(hint)
     arguments = get_args(hint)
     if origin is Literal:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from typing import TypeVar
 
 from archlint.phrases import as_sentence
 from archlint.report import RenderOptions
@@ -14,8 +13,6 @@ PLAIN = RenderOptions()
 MAX_COMPLETE_ROWS = 75
 """Enough for a system of 25 components with three rows each."""
 TRUNCATED_ROWS = 25
-
-T = TypeVar("T")
 
 
 def screen(*blocks: Iterable[str]) -> str:
@@ -43,7 +40,7 @@ def bullets(clauses: Iterable[str], options: RenderOptions, *, numbered: bool = 
     return [*lines, *omitted_lines(items, options, "  ")]
 
 
-def shown(rows: Sequence[T]) -> Sequence[T]:
+def shown[T](rows: Sequence[T]) -> Sequence[T]:
     """Return all rows, or only the first ones for a large system."""
     return rows if len(rows) <= MAX_COMPLETE_ROWS else rows[:TRUNCATED_ROWS]
 

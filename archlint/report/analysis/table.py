@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from itertools import zip_longest
-from typing import TypeAlias
 
 from archlint.records import dataclass
 from archlint.report import RenderOptions
@@ -32,7 +31,7 @@ class Cell:
     role: str = ""
 
 
-Row: TypeAlias = Sequence[Cell | str]
+type Row = Sequence[Cell | str]
 
 
 def table(columns: Sequence[Column], rows: Sequence[Row], options: RenderOptions, indent: str = "") -> list[str]:

@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection, Hashable, Sequence
-from typing import TypeAlias
 
-Node: TypeAlias = Hashable
-Edge: TypeAlias = tuple[Node, Node]
+type Node = Hashable
+type Edge = tuple[Node, Node]
 
 
 def columns(names: Sequence[Node], edges: Sequence[Edge], first: Collection[Node] = ()) -> dict[Node, int]:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator, Mapping, Sequence
-from typing import TypeAlias
 
 from archlint.phrases import counted
 from archlint.queries.graph import GraphNode, Line
@@ -28,7 +27,7 @@ ICONS_WIDTH, LIST_LABEL_WIDTH = 34.0, 64.0
 """In pixels: the room for a member's shape and sign, and for the word before a list."""
 SMALL_FONT = 11.5
 
-Groups: TypeAlias = Mapping[str, Sequence[GraphNode]]
+type Groups = Mapping[str, Sequence[GraphNode]]
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,7 +12,6 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Collection, Hashable, Mapping, Sequence
-from typing import TypeAlias, TypeVar
 
 from archlint.records import dataclass
 from archlint.report.diagram.columns import Node, columns
@@ -22,8 +21,7 @@ from archlint.report.diagram.ports import Link, Ports, Trunk, Trunks, ports_of, 
 from archlint.report.diagram.routes import Waypoint, routes
 from archlint.report.diagram.tracks import Point, order_trunks, step_aside, tracks_of
 
-N = TypeVar("N", bound=Hashable)
-Tracks: TypeAlias = Mapping[int, Mapping[Link, int]]
+type Tracks = Mapping[int, Mapping[Link, int]]
 """The track of each link, by the column on its left."""
 
 
@@ -63,7 +61,7 @@ class Layout:
     height: float
 
 
-def layout(
+def layout[N: Hashable](
     sizes: Mapping[N, Size],
     edges: Sequence[tuple[N, N]],
     kinds: Sequence[Hashable],

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from typing import TypeAlias
 
 from archlint.queries.graph import GraphNode, Line
 from archlint.report.diagram.lines import sample, styles_of
@@ -11,7 +10,7 @@ from archlint.report.diagram.shapes import glyph, sign, text_width
 
 ROW, SPACE = 18.0, 18.0
 
-Entry: TypeAlias = tuple[str, float, str]
+type Entry = tuple[str, float, str]
 """A symbol with its corner at (0, 0), its width, and its meaning."""
 
 LINES = {"call": "required call", "optional": "optional", "async": "async call"}

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
-from typing import TypeAlias
 
 from archlint.records import dataclass
 from archlint.report.diagram.columns import Edge, Node
@@ -13,9 +12,9 @@ ROUNDS, FEW_ROUNDS = 30, 6
 MANY_LINKS = 600
 """Above this number of links, few rounds are run: such a picture gains little from more."""
 
-Size: TypeAlias = tuple[float, float]
-Bands: TypeAlias = dict[str, tuple[float, float]]
-_Cells: TypeAlias = dict[tuple[str, int], list[Node]]
+type Size = tuple[float, float]
+type Bands = dict[str, tuple[float, float]]
+type _Cells = dict[tuple[str, int], list[Node]]
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Hashable, Mapping, Sequence
-from typing import TypeAlias
 
 from archlint.records import NamedTuple
 from archlint.report.diagram.columns import Node
@@ -37,8 +36,8 @@ class Trunk(NamedTuple):
     gathers: bool
 
 
-Trunks: TypeAlias = Mapping[Link, Trunk]
-Ports: TypeAlias = dict[Link, list[float]]
+type Trunks = Mapping[Link, Trunk]
+type Ports = dict[Link, list[float]]
 """The y of each link's left and right end."""
 LEFT, RIGHT = 0, 1
 

@@ -7,7 +7,6 @@ from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from functools import cache
 from itertools import pairwise
-from typing import TypeAlias
 
 from archlint.report.diagram.columns import Node
 from archlint.report.diagram.levels import Size
@@ -20,8 +19,8 @@ TRUNK_GAP = 10.0
 PASSES = 40
 RADIUS = 5.0
 
-Point: TypeAlias = tuple[float, float]
-Row: TypeAlias = dict[Trunk, list[Link]]
+type Point = tuple[float, float]
+type Row = dict[Trunk, list[Link]]
 
 
 def order_trunks(links: Sequence[Link], trunks: Trunks, ports: Ports) -> Row:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from typing import TypeAlias
 
 from archlint.report.style import escape_html
 
@@ -14,7 +13,7 @@ class Html(str):
     __slots__ = ()
 
 
-Inside: TypeAlias = "str | Iterable[Inside]"
+type Inside = str | Iterable[Inside]
 
 EMPTY = frozenset({"br", "wbr", "input", "meta"})
 """Elements that have no end tag."""

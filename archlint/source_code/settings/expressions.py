@@ -135,7 +135,7 @@ class Evaluator:
         method: Callable[[SyntaxNode], Evaluated] | None = getattr(self, f"_of_{node.kind}", None)
         try:
             return method(node) if method else Evaluated()
-        except (TypeError, ValueError, ArithmeticError, RecursionError):
+        except TypeError, ValueError, ArithmeticError, RecursionError:
             return Evaluated()
 
     def of_all(self, nodes: Sequence[SyntaxNode]) -> Evaluated:

@@ -63,6 +63,6 @@ def _compiler_options(config: str, read: Callable[[str], str]) -> Iterator[tuple
 def _parsed(text: str) -> dict[str, Any]:
     try:
         data = json.loads(_TRAILING_COMMA.sub(r"\1", _COMMENT.sub(r"\1", text)))
-    except (ValueError, RecursionError):  # names behind its aliases stay unresolved, and are reported so
+    except ValueError, RecursionError:  # names behind its aliases stay unresolved, and are reported so
         return {}
     return data if isinstance(data, dict) else {}

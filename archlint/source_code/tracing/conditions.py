@@ -37,7 +37,7 @@ class Conditions:
         if (first, second) not in self._conjunctions:
             spend(1)
             test = max(self._decisions[first][0], self._decisions[second][0])
-            outcomes = map(self.both, self._outcomes(first, test), self._outcomes(second, test))
+            outcomes = map(self.both, self._outcomes(first, test), self._outcomes(second, test), strict=False)
             self._conjunctions[first, second] = self._decision(test, *outcomes)
         return self._conjunctions[first, second]
 
@@ -52,7 +52,7 @@ class Conditions:
         if (first, second) not in self._implications:
             spend(1)
             test = max(self._decisions[first][0], self._decisions[second][0])
-            outcomes = map(self.implies, self._outcomes(first, test), self._outcomes(second, test))
+            outcomes = map(self.implies, self._outcomes(first, test), self._outcomes(second, test), strict=False)
             self._implications[first, second] = all(outcomes)
         return self._implications[first, second]
 

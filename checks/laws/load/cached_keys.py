@@ -114,7 +114,7 @@ def cache_cannot_reach_hit_ratio(cache: Cache, analyses: Analyses) -> Iterator[F
         reached, memory_finding = _hit_ratio_by_memory(cache, keys, exponent, claimed, analyses)
     except AbsentOperand:
         raise  # a kind of `NotApplicable` that means a bug in this check, so it must not be swallowed below
-    except (Unknown, NotApplicable):
+    except Unknown, NotApplicable:
         if ttl_finding is None:
             raise
         reached, memory_finding = 1.0, None

@@ -293,7 +293,7 @@ def _is_real_limit(value: Any) -> bool:
     """Return whether a setting is a positive number, or else any value other than "unlimited"."""
     try:
         return bool(float(value) > 0)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return bool(value != UNLIMITED)
 
 
@@ -401,7 +401,7 @@ def consumers_slower_than_producers(consume: Consume, analyses: Analyses) -> Ite
         rate_finding = _slow_consumers_finding(consume, analyses) or _slow_service_finding(consume, analyses)
     except AbsentOperand:
         raise  # a kind of `NotApplicable` that means a bug in this check, so it must not be swallowed below
-    except (NotApplicable, Unknown):
+    except NotApplicable, Unknown:
         # A measured lag is worth reporting even if the rates can't be compared.
         if lag_finding is None:
             raise

@@ -60,9 +60,8 @@ def test_cost_does_not_depend_on_how_bytes_are_cut(rate: float, size: float, pri
 
 @given(st.integers(0, 500), st.integers(1, 50), st.floats(0.001, 1))
 def test_sequential_time_counts_the_rounds(calls: int, parallel: int, rtt: float) -> None:
-    rounds = len(list(itertools.batched(range(calls), parallel))) if hasattr(itertools, "batched") else None
-    expected = -(-calls // parallel) if rounds is None else rounds
-    assert sequential_time(calls, parallel, rtt) == pytest.approx(expected * rtt)
+    rounds = len(list(itertools.batched(range(calls), parallel, strict=False)))
+    assert sequential_time(calls, parallel, rtt) == pytest.approx(rounds * rtt)
     assert sequential_time(calls, parallel + 1, rtt) <= sequential_time(calls, parallel, rtt) + 1e-12
 
 

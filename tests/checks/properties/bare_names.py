@@ -32,7 +32,7 @@ def bare_names(manifest: str, check: Callable[[str], Sequence[ReportedFinding]])
 def _declared_names(manifest: str) -> set[str]:
     try:
         data = next(yaml.load_all(manifest, yaml.CSafeLoader), None)
-    except (yaml.YAMLError, ValueError):  # a fixture for a syntax error
+    except yaml.YAMLError, ValueError:  # a fixture for a syntax error
         return set()
     if not isinstance(data, dict):
         return set()

@@ -32,7 +32,7 @@ def changes_only_comments(path: str, revision: Revision) -> bool:
             return False
         # Lines alone do not tell: in a block of text, `#` starts no comment.
         return _code_lines(base) == _code_lines(head) and _events(base) == _events(head)
-    except (OSError, UsageError, yaml.YAMLError):
+    except OSError, UsageError, yaml.YAMLError:
         return False
 
 

@@ -138,7 +138,7 @@ def safe_to_show(key: str, value: str, public: Container[str] = ()) -> str:
 
 
 def common_prefix_length(first: Sequence[str], second: Sequence[str]) -> int:
-    return sum(takewhile(bool, map(eq, first, second)))
+    return sum(takewhile(bool, map(eq, first, second, strict=False)))
 
 
 def _read_lines(name: str, tree: Tree) -> list[str]:
@@ -146,6 +146,6 @@ def _read_lines(name: str, tree: Tree) -> list[str]:
     try:
         reject_link_out(name, tree)
         text = decode_text(tree.content(name, _MAX_FILE_BYTES))[0] if tree.is_file(name) else ""
-    except (OSError, UsageError):  # git may lack an object that no reader needs
+    except OSError, UsageError:  # git may lack an object that no reader needs
         return []
     return _LINE_END.split(text.rstrip("\r\n")) if text else []

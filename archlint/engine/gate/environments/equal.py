@@ -160,7 +160,7 @@ class _SharedResult:
                 without_name(original, self.pair.name) == without_name(text, copy.name) for original, text in texts
             )
             has_same_settings = is_equal and self._context.settings_of(path) is self._context.settings_of(copied)
-        except (OSError, UnicodeError, UsageError):
+        except OSError, UnicodeError, UsageError:
             return False
         # A deleted value is reported with its file and line, so such a result can't be reused for the copy.
         return has_same_settings and not deletes_values(self._context.file(path))

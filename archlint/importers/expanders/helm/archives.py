@@ -32,7 +32,7 @@ class Unpacker:
             if len(content) > limit:
                 raise ArchiveError(f"it unpacks to more than {limit >> 20} MiB")
             return _files_in_tar(content)
-        except (zlib.error, tarfile.TarError, ValueError, RecursionError):
+        except zlib.error, tarfile.TarError, ValueError, RecursionError:
             raise ArchiveError("it isn't a chart archive") from None
 
 

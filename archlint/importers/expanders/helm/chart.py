@@ -208,7 +208,8 @@ class Chart:
             max_depth = len(steps) - 1 if pattern.endswith("/") else len(steps)
             for end in range(1, max_depth + 1):
                 path_steps = steps[:end] if "/" in pattern.rstrip("/") else steps[end - 1 : end]
-                if len(path_steps) == len(pattern_steps) and all(map(fnmatchcase, path_steps, pattern_steps)):
+                matches = map(fnmatchcase, path_steps, pattern_steps, strict=True)
+                if len(path_steps) == len(pattern_steps) and all(matches):
                     return True
         return False
 
@@ -246,7 +247,7 @@ class Chart:
             return self._repository.file(self.path_of(name))
         try:
             return ParsedFile(name, decode(name, self._packed[name]))
-        except (KeyError, SourceError):
+        except KeyError, SourceError:
             return None
 
     def path_of(self, name: str) -> str:

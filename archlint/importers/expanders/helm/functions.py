@@ -341,7 +341,7 @@ def call(name: str, arguments: list[Any], budget: Budget) -> object:
         if name in _NEEDING_KNOWN_INPUT and is_undecided(arguments[0]):
             return arguments[0]
         result = result_of(compute(*arguments))
-    except (LimitError, RecursionError):
+    except LimitError, RecursionError:
         raise
     except Exception:  # gotpl's functions may raise anything on unexpected arguments
         return MISSING

@@ -51,7 +51,7 @@ def parse(text: str, functions: frozenset[str]) -> nodes.ParsedTemplate | Fault:
     except TemplateSyntaxError as error:
         if "limit" not in str(error):
             return Fault(f"line {error.line} has invalid Helm template syntax", is_rejected=True)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         pass
     return Fault("it is too long or nested too deeply", is_rejected=False)
 

@@ -128,7 +128,7 @@ class Interpreter:
             return self._run(body, dot)
         except RecursionError:
             raise LimitError("it is nested too deeply") from None
-        except (ValueError, ArithmeticError):
+        except ValueError, ArithmeticError:
             raise LimitError("it has a number that is too large") from None
 
     def call(self, name: str, arguments: list[Any]) -> object:

@@ -157,6 +157,6 @@ def _parse_command(text: str, origin: Origin, shell: str) -> tuple[Value, ...]:
 def _parse_json_list(text: str) -> list[str] | None:
     try:
         words = json.loads(text) if text.startswith("[") else None
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
     return [str(word) for word in words] if isinstance(words, list) else None

@@ -252,7 +252,7 @@ def _evaluate_select(argument: Any, scope: Scope, depth: int) -> Any:
     choices = resolve(argument[1], scope, depth)
     try:
         number = int(index)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return UNKNOWN
     if isinstance(choices, list) and 0 <= number < len(choices):
         return choices[number]

@@ -316,5 +316,5 @@ def _number(text: str) -> Expression:
     """Return the literal of a number's text, or Broken if it is invalid or too large."""
     try:
         return Literal(int(text) if text.isdigit() and len(text) < 40 else normalized_number(float(text)))
-    except (ValueError, EvaluationError):
+    except ValueError, EvaluationError:
         return Broken()
