@@ -12,7 +12,7 @@ from archlint.engine.findings.priority import is_data_loss
 from archlint.engine.running.subjects import CHANGE_SUBJECTS, CODE_SUBJECTS
 from archlint.fix import with_cautions
 from archlint.phrases import lower_first, with_full_stop
-from archlint.plugin import Trait
+from archlint.plugin import WARNING, Trait
 from archlint.records import dataclass
 from archlint.report.findings.fix_choices import Choice, choices_of, shared_advice
 
@@ -69,8 +69,17 @@ class BlockFixes:
         lead = self._lead
         if not lead.edits or not all(edit.can_be_reverted for edit in self._edits):
             return False
+        if self._is_edit_extended_by_other_fix():
+            return False
         # A finding about an edit may have a better fix, such as a `moved` block.
         return not self._is_about_edit or any(fix.is_revert for fix in lead.alternatives[:1])
+
+    def _is_edit_extended_by_other_fix(self) -> bool:
+        """Return whether another block's fix sets an edited line, as more load needs even more replicas."""
+        places = {f"{edit.file}:{edit.line}" for edit in self._edits}
+        others = (other for other in self._report.unsuppressed if other.group != self._lead.group)
+        of_facts = (other for other in others if other.severity >= WARNING and _follows_from_fact(other))
+        return any(choice.place in places for other in of_facts for choice in _without_reverts(other)[:1])
 
     def _first_choices(self) -> list[Choice]:
         """Return the lead's fixes, apart from a revert."""
@@ -79,7 +88,9 @@ class BlockFixes:
         # A fix for the lead alone, such as recreating a workload, could be what loses the data.
         if self._has_other_data_loss and not is_data_loss(self._lead):
             return []
-        return list(filter(self._is_short, _without_reverts(self._lead)))[:1]
+        choices = _without_reverts(self._lead)
+        # Whoever needs the edit must learn how to keep it, even if that takes many words.
+        return [*filter(self._is_short, choices), *choices][:1]
 
     def _is_short(self, choice: Choice) -> bool:
         return len(self._text_of(choice).split()) <= _MOST_WORDS_BESIDE_REVERT
@@ -134,6 +145,10 @@ class BlockFixes:
 def is_worse(finding: ReportedFinding) -> bool:
     """Return whether the base commit has the finding at a lower level, so that accepting it takes a waiver."""
     return any(choice.lasting.waiver for choice in finding.ignore_choices[:1])
+
+
+def _follows_from_fact(finding: ReportedFinding) -> bool:
+    return any(edit.written.is_fact for edit in finding.edits)
 
 
 def _without_reverts(finding: ReportedFinding) -> list[Choice]:

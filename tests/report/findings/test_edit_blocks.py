@@ -7,7 +7,16 @@ import json
 import pytest
 
 from archlint.cli.overwrite_guard.old_reports import is_report
-from tests.support.gate.by_edit import ALLOW, GATE, LIBRARY, MANIFEST, blocks_in, comments_in, paste_comments
+from tests.support.gate.by_edit import (
+    ALLOW,
+    GATE,
+    LIBRARY,
+    MANIFEST,
+    TWO_WRITERS,
+    blocks_in,
+    comments_in,
+    paste_comments,
+)
 from tests.support.gate.repository import commit, edit, write
 from tests.support.gate.running import FILES
 from tests.support.gate.shop import CHART, LIVE, SOUND
@@ -286,3 +295,28 @@ def test_a_users_text_in_a_heading_stays_text(report):
     heading = report(format="markdown").split("\n\n")[1].splitlines()[0]
     assert "Blocked: `partition_key`" in heading
     assert not any(markup in heading for markup in ("<img", "**b", "@all"))
+
+
+def test_a_new_service_is_not_blamed_on_the_key_that_its_neighbour_lost(report):
+    start = "services:\n  db:\n    image: postgres:16\n    restart: always\n"
+    commit({"compose.prod.yaml": start + "    volumes:\n      - data:/var/lib/postgresql/data\nvolumes: {data: {}}\n"})
+    write({"compose.prod.yaml": start + "  docs:\n    image: mongo:7\n    restart: always\nvolumes: {data: {}}\n"})
+    (block,) = (block for block in blocks_in(report(*FILES)) if "'docs' has no persistent volume" in block)
+    assert "Blocked: `services.docs` is added" in block
+    assert "Revert" not in block
+
+
+def test_a_long_fix_is_offered_if_no_other_keeps_the_edit(report):
+    library_with(("attempts: 1", "attempts: 3, backoff: exponential, base: 100ms, jitter: full"), base=TWO_WRITERS)
+    (block,) = blocks_in(report())
+    assert block.index("Fix: Revert") < block.index("`idempotency: {key: request_id}`")
+
+
+def test_no_revert_undoes_what_the_fix_for_a_higher_load_needs(report):
+    library_with(("desk, peak: 200/s", "desk, peak: 2400/s"), ("replicas: 6", "replicas: 25"))
+    blocks = blocks_in(report())
+    (for_load,) = (block for block in blocks if "Blocked: `peak`" in block)
+    (for_replicas,) = (block for block in blocks if "Blocked: `replicas`" in block)
+    assert "replicas of 'desk'" in for_load
+    assert "Revert" not in for_replicas
+    assert "`pool.size`" in for_replicas

@@ -35,6 +35,20 @@ datastores:
 externals:
   covers: {}
 """
+TWO_WRITERS = """\
+archlint: 1
+system: {name: library}
+defaults:
+  call:
+    timeout: 500ms
+    retries: {attempts: 1}
+services:
+  fines: {replicas: 3, calls: [{to: bank, access: write, idempotency: none}]}
+  orders: {replicas: 3, calls: [{to: publisher, access: write, idempotency: none}]}
+externals:
+  bank: {duplicates: harmful}
+  publisher: {duplicates: harmful}
+"""
 _HEADING = re.compile(r"(?m)^(\S+):(\d+): (Blocked|Advice|Note): ")
 _ACCEPTANCE = re.compile(r"add (?:above (?:this line|(\S+):(\d+))|(to any changed file)): `(# archlint: [^`]*)`")
 

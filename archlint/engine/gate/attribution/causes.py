@@ -18,7 +18,7 @@ from archlint.engine.gate.attribution.edit_words import (
     edit_of_key,
     is_in_new_object,
 )
-from archlint.engine.gate.diff.changed_values import ChangedValue, values_by_line
+from archlint.engine.gate.diff.changed_values import ChangedValue, starts_next_block, values_by_line
 from archlint.engine.gate.diff.fields import (
     SETTINGS,
     ChangedField,
@@ -237,6 +237,8 @@ class CauseFinder:
         removed = [
             value for line in deletion_lines for value in values_by_line(file).get(line, ()) if value.head is None
         ]
+        added = [value.source for value in values_by_line(file).get(edit.line, ()) if value.base is None]
+        removed = [value for value in removed if not any(starts_next_block(key, value.source) for key in added[:1])]
         removed_values = [value for value in removed if value.key != HEADING]
         removed_blocks = [value for value in removed if value.key == HEADING]
         if len({value.key for value in removed_values}) == 1:  # a list has a value for each item

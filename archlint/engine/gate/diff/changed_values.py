@@ -77,7 +77,7 @@ def _with_renamed_blocks(file: ChangedFile) -> Iterator[tuple[_Written | None, _
             continue
         hunk = file.replaced[new.line]
         candidates = [] if old else deleted.get((hunk, new.key), [])
-        near = [candidate for candidate in candidates if file.deleted[candidate.line] == new.line]
+        near = [candidate for candidate in candidates if _takes_place_of(new, candidate, file)]
         same = [candidate for candidate in candidates if candidate.text == new.text]
         if former := next(iter(same or near), None):
             candidates.remove(former)
@@ -85,6 +85,15 @@ def _with_renamed_blocks(file: ChangedFile) -> Iterator[tuple[_Written | None, _
             former = former._replace(text="")
         yield old or former, new
     yield from ((old, None) for olds in deleted.values() for old in olds)
+
+
+def _takes_place_of(new: _Written, old: _Written, file: ChangedFile) -> bool:
+    return file.deleted[old.line] == new.line and not (new.key == HEADING and starts_next_block(new.source, old.source))
+
+
+def starts_next_block(added: ValueEdit | None, removed: ValueEdit | None) -> bool:
+    """Return whether a key is nested less deeply than a removed one, like a new service after another's `volumes`."""
+    return added is not None and removed is not None and len(added.path) < len(removed.path)
 
 
 def _edits_by_line(file: ChangedFile) -> Iterator[ValueEdit]:

@@ -11,7 +11,7 @@ from archlint.engine.findings.results import EvidenceRow, ReportedFinding, Suppr
 from archlint.engine.gate.suppression.diff import SuppressionDiff
 from archlint.engine.suppression.admission import not_counted_row
 from archlint.manifest.text.credentials import without_credentials
-from archlint.plugin import WARNING
+from archlint.plugin import WARNING, Trait
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -80,13 +80,17 @@ class EditIgnores:
         if lasting.waiver:
             return "a risk that got worse needs a waiver, which records its level"
         group = self._groups.find(finding)
-        if group is not None and is_data_loss(finding) and len(self._stores_at_risk(group)) > 1:
+        if group is not None and _loses_stored_data(finding) and len(self._stores_at_risk(group)) > 1:
             return "each datastore's data loss needs its own ignore comment"
         return ""
 
     def _stores_at_risk(self, group: EditGroup) -> set[tuple[str, str]]:
-        losses = filter(is_data_loss, self._groups.members(group))
+        losses = filter(_loses_stored_data, self._groups.members(group))
         return {(loss.system, loss.component or str(loss.address or loss.path)) for loss in losses}
+
+
+def _loses_stored_data(finding: ReportedFinding) -> bool:
+    return is_data_loss(finding) and Trait.DUPLICATE_WRITE not in finding.traits
 
 
 def _has_reason(ignore: WrittenIgnore) -> bool:

@@ -9,7 +9,16 @@ from types import SimpleNamespace
 import pytest
 
 from archlint.engine.gate.diff.comment_lines import lines_that_take_comments
-from tests.support.gate.by_edit import ALLOW, GATE, LIBRARY, MANIFEST, add_above, comments_in, paste_comments
+from tests.support.gate.by_edit import (
+    ALLOW,
+    GATE,
+    LIBRARY,
+    MANIFEST,
+    TWO_WRITERS,
+    add_above,
+    comments_in,
+    paste_comments,
+)
 from tests.support.gate.repository import commit, edit, git
 from tests.support.gate.running import FILES, codes
 
@@ -195,3 +204,13 @@ def test_fix_keeps_a_new_copy_of_a_spent_comment(archlint, gate):
     edit(MANIFEST, "    replicas: 5", f"    {ALL_THREE}\n    replicas: 1")
     archlint("check", "--fix")
     assert gate(ALLOW) == []
+
+
+def test_one_comment_accepts_the_duplicate_writes_of_two_services(archlint):
+    commit({MANIFEST: TWO_WRITERS})
+    edit(MANIFEST, "attempts: 1", "attempts: 3, backoff: exponential, base: 100ms, jitter: full")
+    report = archlint(*GATE, ALLOW).out
+    ((_, _, comment),) = comments_in(report)
+    assert "PRM070" in comment
+    paste_comments(report)
+    assert archlint(*GATE, ALLOW).code == 0
