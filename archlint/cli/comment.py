@@ -151,6 +151,7 @@ def _author_pattern(host: CommentApi) -> str:
     except HTTPError as error:
         # The token of a GitHub workflow or app may not ask whose it is.
         if error.code in ACCESS_DENIED:
+            error.close()
             return host.usual_author
         raise
 
@@ -193,7 +194,8 @@ def _post_report(arguments: list[str], environment: Mapping[str, str]) -> str:
         folder = arguments[1] if len(arguments) > 1 else "."
         return upsert_comment(host, _read_report(report_file), folder)
     except HTTPError as error:
-        return f"comment not posted: the server returned HTTP {error.code}{_cause(error)}"
+        with error:
+            return f"comment not posted: the server returned HTTP {error.code}{_cause(error)}"
     except KeyError as error:
         return f"comment not posted: the variable {error} is not set"
     except HTTPException:
