@@ -320,3 +320,9 @@ def test_no_revert_undoes_what_the_fix_for_a_higher_load_needs(report):
     assert "replicas of 'desk'" in for_load
     assert "Revert" not in for_replicas
     assert "`pool.size`" in for_replicas
+
+
+def test_a_key_of_a_new_top_level_section_is_named(report):
+    commit({MANIFEST: "archlint: 1\nsystem: {name: library}\n"})
+    write({MANIFEST: LIBRARY + "operations: {monitoring: {signals: [latency]}}\n"})
+    assert "Blocked: `monitoring` on 'operations' " in report("--fail-on", "info")

@@ -5,7 +5,7 @@ import re
 
 import pytest
 
-from tests.support.gate.by_edit import comments_in, paste_comments
+from tests.support.gate.by_edit import blocks_in, comments_in, paste_comments
 from tests.support.gate.repository import commit, write
 
 pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
@@ -74,11 +74,21 @@ def test_five_copies_are_shown_once_with_every_place(archlint, template, command
     assert len({finding["fingerprint"] for finding in findings}) == 5
     (sarif,) = json.loads(archlint(*command, "--format", "sarif").out)["runs"]
     assert len(sarif["results"]) == 5
-    for output_format in ("text", "markdown"):
+    # The gate's text has a block per edit, and its comment lists the findings in the collapsed part.
+    for output_format in ("text", "markdown") if command == CHECK else ("markdown",):
         result = archlint(*command, "--format", output_format)
         assert (result.code, entries(result.out)) == (1, 1)
         for finding in findings:
             assert f"{finding['file']}:{finding['line']}" in result.out
+
+
+@pytest.mark.parametrize(("template", "edit_count"), [(sam, 5), (sam_with_globals, 1), (terraform, 5)])
+def test_the_gate_has_a_block_for_each_edit_behind_the_copies(archlint, template, edit_count):
+    commit(template([5] * 5))
+    write(template([120] * 5))
+    blocks = blocks_in(archlint(*GATE).out)
+    assert len(blocks) == edit_count
+    assert [name for name in NAMES if f"'{name}'" not in " ".join(blocks)] == []
 
 
 def test_a_copy_with_other_numbers_keeps_its_own_entry(archlint):

@@ -15,10 +15,11 @@ from archlint.engine.gate.diff.lines import safe_to_show
 from archlint.engine.gate.diff.listing import default_in_its_place, display_value
 from archlint.engine.gate.diff.owners import label_of, owner_of
 from archlint.engine.gate.diff.secrets import open_values
-from archlint.engine.gate.snapshots.rewriting import FieldLocation
+from archlint.engine.gate.snapshots.rewriting import NEW_ITEM, FieldLocation
 from archlint.engine.gate.snapshots.values import FieldValue, field_at
 from archlint.manifest.field_paths import format_route
 from archlint.manifest.text.credentials import HIDDEN
+from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -210,9 +211,15 @@ def _outer_field(field: ChangedField, depth: int) -> ChangedField | None:
     base_owner = _owner_at(field.base_location)
     head_owner = _owner_at(field.head_location)
     owners = ChangedField(field.route[: depth - 1], None, None, base_owner, head_owner)
-    base = field_at(base_owner.snapshot, base_owner.path).inner.get(key)
-    head = field_at(head_owner.snapshot, head_owner.path).inner.get(key)
+    base = _value_under(base_owner, key)
+    head = _value_under(head_owner, key)
     return owners.inside(key, base, head) if base or head else None
+
+
+def _value_under(owner: FieldLocation, key: str) -> FieldValue | None:
+    # A section such as `operations`, or a call, has a location even in the revision that lacks it.
+    is_written = NEW_ITEM not in owner.path and value_at(owner.snapshot.merged, owner.path) is not ABSENT
+    return field_at(owner.snapshot, owner.path).inner.get(key) if is_written else None
 
 
 def _owner_at(location: FieldLocation) -> FieldLocation:
