@@ -379,7 +379,7 @@ def _flow_latency_diagnostic(shows: str, series: Series, flow: Flow, limit: Late
     if is_for_all or series.of_flow(flow):
         requests = series.timed(None if is_for_all else flow)
         return _latency_diagnostic(shows, requests, limit.q, limit.seconds, f"the '{flow.name}' SLO")
-    slos = [f"{show(seconds, 's')} for '{name}'" for name, seconds in targets.items() if seconds]
+    slos = [f"{show(seconds, 's')} for '{name}'" for name, seconds in targets.items() if seconds is not None]
     why = f"a flow's routes exceed its own SLO ({listed(slos, most=4)})"
     return _latency_diagnostic(shows, series.timed(), limit.q, None, why)
 
