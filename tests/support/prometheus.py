@@ -6,6 +6,7 @@ import subprocess
 import time
 from contextlib import contextmanager
 from pathlib import Path
+from urllib.error import HTTPError
 from urllib.request import ProxyHandler, build_opener
 
 import pytest
@@ -39,6 +40,9 @@ def serving(program, folder, *more):
 def is_ready(url):
     try:
         build_opener(ProxyHandler({})).open(f"{url}/-/ready", timeout=5).close()
+    except HTTPError as response:  # 503 while it starts
+        response.close()
+        return False
     except OSError:
         return False
     return True
