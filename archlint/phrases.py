@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Sequence
+from itertools import takewhile
+from operator import eq
 
 _CLOSING_PUNCTUATION = r"""[.,;:?)'"`]+(?:\s|$)"""
 
@@ -103,3 +105,8 @@ def did_you_mean(word: object, known: Iterable[object], similarity: float = 0.6)
     """Return "; did you mean `x`?" with the closest known name, or "" if none is similar enough."""
     name = closest_name(str(word), map(str, known), similarity)
     return "" if name is None else f"; did you mean `{name}`?"
+
+
+def common_prefix_length(first: Sequence[str], second: Sequence[str]) -> int:
+    """Return how many leading letters, steps or lines the two share."""
+    return sum(takewhile(bool, map(eq, first, second, strict=False)))

@@ -13,6 +13,7 @@ from archlint.manifest.text.problems import Correction, On, Path
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import value_at
 from archlint.manifest.text.writing import scalar
+from archlint.phrases import common_prefix_length
 from archlint.yaml_scalars import resolve
 
 
@@ -138,11 +139,6 @@ def _text_before_removals(correction: Correction, document: Document) -> str | N
 def _edit_to(document: Document, text: str) -> Edit:
     """Return the one edit that turns the document's text into `text`."""
     old = document.text
-    start = _common_prefix_length(old, text)
-    suffix_length = _common_prefix_length(old[start:][::-1], text[start:][::-1])
+    start = common_prefix_length(old, text)
+    suffix_length = common_prefix_length(old[start:][::-1], text[start:][::-1])
     return Edit(document.name, start, len(old) - suffix_length, text[start : len(text) - suffix_length])
-
-
-def _common_prefix_length(first: str, second: str) -> int:
-    differing = (index for index, pair in enumerate(zip(first, second, strict=False)) if pair[0] != pair[1])
-    return next(differing, min(len(first), len(second)))

@@ -13,6 +13,7 @@ from archlint.analysis.technology import catalogue_of, known_technology, platfor
 from archlint.knowledge.keys import plain, spellings
 from archlint.knowledge.known_settings import KEYS
 from archlint.name_words import words_of_name
+from archlint.phrases import common_prefix_length
 from archlint.system.elements import Cache, Component, Datastore, Job, Topic
 
 if TYPE_CHECKING:
@@ -109,20 +110,13 @@ def _is_typo(written: str, known: str) -> bool:
         return all(letter in letters for letter in written)
     if len(known) < MIN_KEY_LENGTH or abs(len(written) - len(known)) > 1:
         return False
-    start = _common_prefix_length(written, known)
-    end = _common_prefix_length(written[start:][::-1], known[start:][::-1])
+    start = common_prefix_length(written, known)
+    end = common_prefix_length(written[start:][::-1], known[start:][::-1])
     written_part = written[start : len(written) - end]
     known_part = known[start : len(known) - end]
     is_one_letter = max(len(written_part), len(known_part)) == 1
     is_swap = len(written_part) == 2 and written_part == known_part[::-1]
     return (is_one_letter or is_swap) and (written_part + known_part).isalpha()
-
-
-def _common_prefix_length(first: str, second: str) -> int:
-    for index, (first_letter, second_letter) in enumerate(zip(first, second, strict=False)):
-        if first_letter != second_letter:
-            return index
-    return min(len(first), len(second))
 
 
 def words_of(key: str) -> list[str]:

@@ -7,6 +7,7 @@ import unicodedata
 from collections.abc import Sequence
 
 from archlint.manifest.text.credentials import without_credentials
+from archlint.phrases import common_prefix_length
 from archlint.production.parts import UNKNOWN_TEXT
 
 _MAX_LENGTH = 250
@@ -36,8 +37,4 @@ def slug(text: str) -> str:
 def common_prefix(names: Sequence[str]) -> str:
     # All names share the prefix that the alphabetically first and last ones share.
     first = min(names)
-    last = max(names)
-    for index, character in enumerate(first):
-        if character != last[index]:
-            return first[:index]
-    return first
+    return first[: common_prefix_length(first, max(names))]

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Mapping
 
+from archlint.phrases import common_prefix_length
 from archlint.report.diagram.shapes import text_width
 
 ELLIPSIS = "…"
@@ -24,15 +25,11 @@ def shorten_names(rooms: Mapping[str, float], size: float) -> dict[str, str]:
     for name, text in labels.items():
         names_by_label[text].append(name)
     for names in (names for names in names_by_label.values() if len(names) > 1):
-        first_difference = _shared_prefix_length(names)
+        # All names share the prefix that the alphabetically first and last ones share.
+        first_difference = common_prefix_length(min(names), max(names))
         labels.update({name: _shorten_around(name, first_difference, rooms[name], size) for name in names})
     _number_duplicates(labels, rooms, size)
     return labels
-
-
-def _shared_prefix_length(names: list[str]) -> int:
-    differences = (offset for offset, letters in enumerate(zip(*names, strict=False)) if len(set(letters)) > 1)
-    return next(differences, min(map(len, names)))
 
 
 def _number_duplicates(labels: dict[str, str], rooms: Mapping[str, float], size: float) -> None:

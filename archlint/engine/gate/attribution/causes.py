@@ -27,8 +27,9 @@ from archlint.engine.gate.diff.fields import (
     single_values,
 )
 from archlint.engine.gate.diff.line_values import HEADING, assignments_on
-from archlint.engine.gate.diff.lines import ChangedFile, common_prefix_length, safe_to_show
+from archlint.engine.gate.diff.lines import ChangedFile, safe_to_show
 from archlint.manifest.text.credentials import names_a_secret
+from archlint.phrases import common_prefix_length
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -237,8 +238,8 @@ class CauseFinder:
         removed = [
             value for line in deletion_lines for value in values_by_line(file).get(line, ()) if value.head is None
         ]
-        added = [value.source for value in values_by_line(file).get(edit.line, ()) if value.base is None]
-        removed = [value for value in removed if not any(starts_next_block(key, value.source) for key in added[:1])]
+        added = next((value.source for value in values_by_line(file).get(edit.line, ()) if value.base is None), None)
+        removed = [value for value in removed if not starts_next_block(added, value.source)]
         removed_values = [value for value in removed if value.key != HEADING]
         removed_blocks = [value for value in removed if value.key == HEADING]
         if len({value.key for value in removed_values}) == 1:  # a list has a value for each item

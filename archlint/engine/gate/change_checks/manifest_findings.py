@@ -12,8 +12,8 @@ from archlint.engine.gate.change_checks.hidden_findings import hiding_manifests
 from archlint.engine.gate.change_checks.runs import ChangeCheckRun, line_origin, run_change_checks
 from archlint.engine.gate.diff.advised import is_advised
 from archlint.engine.gate.diff.fields import rollback_of
-from archlint.engine.gate.diff.lines import common_prefix_length
 from archlint.engine.gate.snapshots.values import as_text
+from archlint.phrases import common_prefix_length
 from archlint.production.blind_spots import LessStated, OriginsLine
 from archlint.production.changes import Revisions
 from archlint.production.edited_fields import EditedField

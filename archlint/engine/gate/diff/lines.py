@@ -7,7 +7,6 @@ from collections.abc import Container, Iterator, Sequence
 from difflib import SequenceMatcher
 from functools import cached_property
 from itertools import takewhile
-from operator import eq
 from typing import TYPE_CHECKING
 
 from archlint.engine.gate.diff.secrets import secret_lines
@@ -16,6 +15,7 @@ from archlint.files.errors import UsageError
 from archlint.knowledge.words import word_set
 from archlint.manifest.text.credentials import names_a_secret
 from archlint.manifest.text.decoding import decode_text
+from archlint.phrases import common_prefix_length
 from archlint.production.parts import ReadOnce
 
 if TYPE_CHECKING:
@@ -135,10 +135,6 @@ def safe_to_show(key: str, value: str, public: Container[str] = ()) -> str:
     is_place = key in word_set("key of a place") and _PLACE.fullmatch(value)
     is_plain = NUMBER_OR_BOOLEAN.fullmatch(value) or _SWITCH.fullmatch(value)
     return value if (is_plain or is_place or value in public) and not names_a_secret(key) else ""
-
-
-def common_prefix_length(first: Sequence[str], second: Sequence[str]) -> int:
-    return sum(takewhile(bool, map(eq, first, second, strict=False)))
 
 
 def _read_lines(name: str, tree: Tree) -> list[str]:
