@@ -1,4 +1,15 @@
 # The hooks that archlint offers to other repositories; docs/gate.md and docs/reference/pre-commit.md show how to use them.
+- id: archlint-gate
+  name: archlint gate
+  description: Block a commit that adds a core risk. Existing findings don't block it, and it needs no manifest.
+  entry: archlint gate
+  language: python
+  # archlint-changes has the reasons for these keys.
+  always_run: true
+  verbose: true
+  pass_filenames: false
+  require_serial: true
+  minimum_pre_commit_version: "2.14.0"
 - id: archlint-changes
   name: archlint (what the commit changes)
   description: Block a commit that adds a warning or an error. Existing findings don't block it.

@@ -5,8 +5,11 @@ branding:
   color: blue
 
 inputs:
+  command:
+    description: "`gate` blocks a change that adds a risk, and needs `fetch-depth: 0`. `check` reports all findings"
+    default: check
   args:
-    description: Extra options and paths for `archlint check`, one per line, such as `--new-since=origin/main`
+    description: Extra options and arguments for the command, one per line, such as `--block=ALL`
     default: ""
   plugins:
     description: Plugin packages to install alongside archlint, one per line
@@ -96,6 +99,7 @@ runs:
       env:
         PYTHON: ${{ steps.python.outputs.python-path }}
         PYTHONPATH: ${{ runner.temp }}/archlint
+        COMMAND: ${{ inputs.command }}
         ARGUMENTS: ${{ inputs.args }}
         SARIF: ${{ inputs.sarif }}
         COMMENT: ${{ runner.temp }}/archlint-comment.md
@@ -108,7 +112,11 @@ runs:
         export GIT_CONFIG_COUNT=$((count + 1))
 
         rm -f -- "$COMMENT" # of an earlier use of the action in this job
-        arguments=(check --format github --output "sarif=$SARIF" --output "markdown=$GITHUB_STEP_SUMMARY")
+        if [[ "$COMMAND" != check && "$COMMAND" != gate ]]; then
+          echo "::error::command must be check or gate"
+          exit 2
+        fi
+        arguments=("$COMMAND" --format github --output "sarif=$SARIF" --output "markdown=$GITHUB_STEP_SUMMARY")
         arguments+=(--output "markdown=$COMMENT")
         while IFS= read -r line; do
           if [[ -n "$line" ]]; then arguments+=("$line"); fi

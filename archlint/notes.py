@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from archlint.records import dataclass
 
+SETUP = "setup"
+"""The kind of a note on how the run is set up, whatever it checks. No limit on the number of notes hides one."""
+
 
 @dataclass(frozen=True, slots=True)
 class Note:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import datetime
 import os
 import sys
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -42,7 +42,7 @@ from archlint.files.errors import NoManifestError, UsageError
 from archlint.files.hook import is_hook, is_push
 from archlint.files.tree import DISK
 from archlint.manifest.field_paths import route_below
-from archlint.notes import Note
+from archlint.notes import SETUP, Note
 from archlint.phrases import counted
 from archlint.records import replace
 from archlint.report import FORMATS, TEXT_FORMATS, RenderOptions, render
@@ -57,6 +57,7 @@ PROFILES = ("starter", "standard", "strict")
 FAIL_LEVELS = ("error", "warning", "info", "never")
 STANDARD_INPUT = "-"
 _MAX_NOTES = 2
+_HOOK_IDS: dict[str | None, str] = {"check": "archlint-changes", "gate": "archlint-gate"}
 
 _WITH_OLD_FINDINGS = frozenset({"json", "sarif"})
 """The formats that list suppressed findings too."""
@@ -64,7 +65,7 @@ _WITH_ALL_PRODUCTIONS = frozenset({"json", "sarif", "junit"})
 """The formats that count or list the files and notes of a production, also if its objects stay the same."""
 
 
-class _CheckCommand(ReportingCommand):
+class CheckCommand(ReportingCommand):
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         """Parse the arguments. Under pre-commit, the name of a manifest is a path even if it begins with a dash."""
         # pre-commit appends the files without `--`, and a hook's entry cannot end with it: its `args` come in between.
@@ -87,7 +88,7 @@ def _as_path_if_manifest(argument: str) -> str:
     return os.path.join(os.curdir, argument) if is_file else argument
 
 
-@click.command("check", cls=_CheckCommand)
+@click.command("check", cls=CheckCommand)
 @paths_argument()
 @click.option(
     "--select",
@@ -173,8 +174,26 @@ def _as_path_if_manifest(argument: str) -> str:
 @click.option("--show-files", is_flag=True, help="Print the manifests that would be read, then exit.")
 @color_option()
 @click.pass_context
-def command(
+def command(context: click.Context, /, **options: Any) -> int:
+    """Check the manifests in PATHS, or in the current folder.
+
+    Pass `-` to read standard input. With --from, PATHS are deployment files or folders instead of manifests.
+
+    Exit codes: 0 no findings at or above --fail-on, 1 findings, 2 usage error or no manifest, 3 a check couldn't run,
+    130 interrupted.
+    """
+    settings = RunSettings(context, tree_of_hook() if options["new_since"] is None else DISK)
+    return run_check(context, settings, _with_named_files, **options)
+
+
+def _with_named_files(request: Request, source: str | None, further: tuple[str, ...], objective: str | None) -> Request:
+    return with_sources(request, source, further, objective_for(objective, source))
+
+
+def run_check(
     context: click.Context,
+    settings: RunSettings,
+    complete: Callable[[Request, str | None, tuple[str, ...], str | None], Request],
     /,
     paths: tuple[str, ...],
     select: tuple[str, ...],
@@ -205,14 +224,7 @@ def command(
     color: str,
     **configured: Any,
 ) -> int:
-    """Check the manifests in PATHS, or in the current folder.
-
-    Pass `-` to read standard input. With --from, PATHS are deployment files or folders instead of manifests.
-
-    Exit codes: 0 no findings at or above --fail-on, 1 findings, 2 usage error or no manifest, 3 a check couldn't run,
-    130 interrupted.
-    """
-    settings = RunSettings(context, tree_of_hook() if new_since is None else DISK)
+    """Run `check` with its parsed options, and return the exit code. `complete` adds the files to read."""
     outputs = settings.outputs()
     _reject_clashing(outputs)
     if not (show_settings or show_files or show_accepted):
@@ -280,15 +292,16 @@ def command(
             # What git has said about the files is out of date.
             settings = RunSettings(context)
             request = replace(request, revision=settings.revision, configurations=settings.configurations)
-    request = with_sources(request, source, further, objective_for(objective, source))
+    request = complete(request, source, further, objective)
     if show_accepted:
         return _show_accepted(request, settings, color)
     # All other output lists or counts the older findings.
     shows_only_verdict = settings.format == "text" and not (outputs or statistics or show_unknown)
     with progress("checking"):
         report = (_pass_unrelated_change(request) if shows_only_verdict else None) or _run_checks(request)
+        report = _with_skipped_siblings(report, request)
     print_source_errors(report)
-    report = report.with_first_notes(map(Note, settings.left_out(report)))
+    report = report.with_first_notes((*request.setup_notes, *map(Note, settings.left_out(report))))
     if (manual := settings.manual()) is not None:
         from archlint.report.links import with_links
 
@@ -312,7 +325,8 @@ def command(
     code = exit_codes.exit_code(report, settings.fail_on)
     if code and settings.revision is not None and settings.revision.head.is_hook:
         action = "push" if is_push(os.environ) else "commit"
-        to_stderr(f"To bypass this hook in an emergency, such as a revert: SKIP=archlint-changes git {action}")
+        hook = _HOOK_IDS[context.command.name]
+        to_stderr(f"To bypass this hook in an emergency, such as a revert: SKIP={hook} git {action}")
     return code
 
 
@@ -373,6 +387,18 @@ def _run_checks(request: Request) -> Report:
         return run(request)
     except NoManifestError as error:
         raise without_manifest(error) from error
+
+
+def _with_skipped_siblings(report: Report, request: Request) -> Report:
+    """Return the report of an audit of part of a repository, with the linked manifests that it didn't read."""
+    reads_manifests = request.stand_in is None and request.stdin is None
+    if request.revision is not None or request.workspace or not reads_manifests:
+        return report
+    if all(os.path.exists(os.path.join(place, ".git")) for place in request.places):
+        return report
+    from archlint.engine.teams.skipped_siblings import with_skipped_siblings
+
+    return with_skipped_siblings(report, request)
 
 
 def _suggest_from_option(report: Report, request: Request) -> None:
@@ -436,9 +462,10 @@ def _reject_clashing(outputs: tuple[Output, ...]) -> None:
 
 
 def _first_notes(notes: Sequence[Note]) -> Sequence[str]:
-    """Return the first two notes and a count of the rest. Notes on single lines come last."""
+    """Return the notes on the setup, the first two others and a count of the rest, with those on one line last."""
     # A repository has many notes, and people came for the findings.
-    shown = [note.text for note in sorted(notes, key=lambda note: note.is_on_whole_line)[:_MAX_NOTES]]
+    others = sorted((note for note in notes if note.kind != SETUP), key=lambda note: note.is_on_whole_line)
+    shown = [note.text for note in (*(note for note in notes if note.kind == SETUP), *others[:_MAX_NOTES])]
     if hidden_count := len(notes) - len(shown):
         shown.append(f"{counted(hidden_count, 'more note')} (`--format full` lists all)")
     return shown

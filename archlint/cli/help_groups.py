@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 import click
 
 COMMAND_GROUPS: Mapping[str, Sequence[str]] = {
-    "Common commands": ("check", "init", "explain"),
+    "Common commands": ("check", "gate", "init", "explain"),
     "Analysis commands": ("impact", "slo", "headroom", "cost", "graph"),
 }
 OPTIONS_OF_CHECK: Mapping[str, Sequence[str]] = {
@@ -36,4 +36,4 @@ def write_groups(
     grouped = {name for names in groups.values() for name in names}
     for title, names in {**groups, rest: [name for name in rows if name not in grouped]}.items():
         with formatter.section(title):
-            formatter.write_dl([rows[name] for name in names])
+            formatter.write_dl([rows[name] for name in names if name in rows])

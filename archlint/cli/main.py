@@ -23,6 +23,7 @@ from archlint.version import VERSION
 
 COMMANDS: dict[str, tuple[str, str]] = {
     "check": ("archlint.cli.check", "Find what will break in a repository or manifest."),
+    "gate": ("archlint.cli.gate", "Block a change that adds a risk."),
     "impact": ("archlint.cli.analysis.impact", "Show the blast radius of a failure, and who to call."),
     "slo": ("archlint.cli.analysis.slo", "Show whether SLOs are met, and what causes downtime."),
     "headroom": ("archlint.cli.analysis.headroom", "Show the bottlenecks, and when you will reach them."),
@@ -106,10 +107,10 @@ def group() -> None:
 
     \b
     Get started in a repository:
-      archlint check --from auto .    check your deployment files
-      archlint init --live            add your load and SLOs
-      archlint check --new-since main --fail-on warning --allow-new-ignores --block CORE
-                                      block a change that adds a risk
+      archlint init                 create a manifest that describes your system
+      archlint check                find its risks
+      archlint gate                 block a change that adds a risk
+      archlint check --from auto    check your deployment files instead
     """
 
 

@@ -138,7 +138,7 @@ class RunSettings:
         """Return the selectors of the checks whose findings can fail the run, or () if all can."""
         options = self.given("block")
         if options is None:
-            return self._verdict_config.texts("block")
+            return self._verdict_config.texts("block") or self._context.params.get("block", ())
         from archlint.engine.registry.selection import split_selectors
 
         # An unset variable in a CI script must not switch the gate off, or make it stricter.

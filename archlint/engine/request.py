@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.other_systems import NO_OTHERS, OtherSystems
-from archlint.engine.registry.selection import Layer, split_selectors, validate_selectors
+from archlint.engine.registry.selection import ALL, Layer, split_selectors, validate_selectors
 from archlint.engine.running.time_limit import CHECK_TIMEOUT
 from archlint.files.discovery import STANDARD_INPUT, Source, may_cite_code, searched_paths
 from archlint.files.tree import DISK, Tree
@@ -24,6 +24,7 @@ if TYPE_CHECKING:
     from archlint.files.revision import Difference, Revision
     from archlint.importers.importing import Imported, SourceRequest
     from archlint.importers.selection.record import Choice
+    from archlint.notes import Note
 
 
 STAND_IN_MANIFEST = b"archlint: 1\nfrom: auto\n"
@@ -75,6 +76,9 @@ class Request:
     ignore: tuple[str, ...] = ()
     block: tuple[str, ...] = ()
     """The selectors of the checks whose findings can fail the run. Empty means all."""
+    default_block: tuple[str, ...] = (ALL,)
+    default_fail_on: str = "error"
+    """What the command uses if no configuration sets these. A changed configuration is compared with them."""
     profile: str | None = None
     overrides: tuple[str, ...] = ()
     scale_load: str | None = None
@@ -88,6 +92,8 @@ class Request:
     new_since: str | None = None
     revision: Revision | None = None
     allow_new_ignores: bool = False
+    may_choose_inputs: bool = True
+    """Whether a change may add paths to `others`, or remove a manifest. `gate` doesn't let a fork do that."""
     fail_on_not_judged: bool = False
     rules: tuple[str, ...] = ()
     check_timeout: float = CHECK_TIMEOUT
@@ -109,6 +115,8 @@ class Request:
     entries: tuple[tuple[str, tuple[str, ...]], ...] = ()
     """By the name of a manifest, the components at which its drafted flows start, in place of the draft's choice."""
     stand_in: Source | None = None
+    added_manifests: Request | None = None
+    """With `stand_in`: the request for the manifests that a change adds. One report has the results of both."""
     tree: Tree = DISK
     before: Tree | None = None
     """The files that the checks of changes compare `tree` with."""
@@ -127,6 +135,8 @@ class Request:
     spares_productions: bool = False
     """Whether the gate may skip the draft of a production whose objects stay the same, or are those of another."""
     cores: int | None = 1
+    setup_notes: tuple[Note, ...] = ()
+    """What the command has decided for the user. It adds these to the report."""
 
     @property
     def places(self) -> list[str]:

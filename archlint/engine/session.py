@@ -47,6 +47,11 @@ LARGE = 50_000
 
 def run(request: Request, registry: Registry | None = None) -> Report:
     """Check what the request names and return the Report. Raises UsageError for wrong input (exit code 2)."""
+    if request.added_manifests is not None:
+        from archlint.engine.gate.added_manifests import with_added_manifests
+
+        of_files = run(replace(request, added_manifests=None), registry)
+        return with_added_manifests(of_files, run(request.added_manifests, registry))
     request = _resolve_revision(request)
     files: Files = request.revision or request.tree
     registry = registry if registry is not None else load_registry(rules=request.rules, source=files, deferred=True)
@@ -60,6 +65,10 @@ def run(request: Request, registry: Registry | None = None) -> Report:
         request, sources = _read_manifests(request, notes.append, registry)
         report = _check_or_compare(sources, request, settings_of, registry)
     report = _with_advice(report, sources, request)
+    if request.block:
+        from archlint.engine.reporting.advice import notes_on_block
+
+        report = report.with_first_notes(notes_on_block(request, sources, settings_of, registry))
 
     notes += request.configurations.left_out if request.configurations else []
     if registry.has_plugins:

@@ -256,6 +256,15 @@ class Repository:
         """Return the ref of a remote's default branch, or None if none was fetched."""
         return next(filter(self.has, (f"refs/remotes/{remote}/{name}" for name in _DEFAULT_BRANCHES)), None)
 
+    def default_branch_name(self) -> str | None:
+        """Return a name such as `origin/main`, or a local branch if no remote has one. None if there is neither."""
+        remotes = os.fsdecode(self._git("remote").stdout).split()
+        if ref := self.default_branch(remotes[0] if len(remotes) == 1 else "origin"):
+            # This also follows `origin/HEAD` to its branch.
+            return os.fsdecode(self._git_output("rev-parse", "--abbrev-ref", ref)).strip()
+        configured = os.fsdecode(self._git("config", "init.defaultBranch").stdout).split()
+        return next((name for name in ("main", "master", *configured) if self.has(f"refs/heads/{name}")), None)
+
     def content_in_default_branch(self, path: str) -> bytes:
         """Return a file's content in the default branch. Raises UsageError if the branch or file does not exist."""
         branch = self.default_branch("origin") or next(filter(self.has, ("main", "master")), "main")
@@ -282,6 +291,9 @@ class Repository:
         """Return what to do about a revision that the repository does not have."""
         if names := self.in_remotes(revision):
             return f"use one of {', '.join(f'`{name}`' for name in names)}"
+        return self.how_to_get_branches()
+
+    def how_to_get_branches(self) -> str:
         if self.is_shallow():
             return f"this is a shallow clone, so {FETCH_ALL}"
         return "run `git fetch` to get remote branches, or `git branch --all` to list branches"

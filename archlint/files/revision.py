@@ -293,7 +293,7 @@ def revision_of(name: str, places: Iterable[str]) -> Revision:
     Raises UsageError if the places are in several repositories, or if git cannot find the revision.
     """
     reject_invalid_revision(name)
-    repository = _only_repository_around(places)
+    repository = only_repository_around(places)
     checkout = Checkout(repository)
     # Under pre-commit, the environment names the commits to compare. An empty head means the working tree.
     head_commit = commit_of_hook(repository, os.environ)
@@ -311,7 +311,7 @@ def revision_of(name: str, places: Iterable[str]) -> Revision:
     return Revision(name, base, HeadRevision(checkout, head_commit, in_hook, base), None if may_be_merging else ())
 
 
-def _only_repository_around(places: Iterable[str]) -> Repository:
+def only_repository_around(places: Iterable[str]) -> Repository:
     """Return the repository that contains the places. Raises UsageError if they are in several."""
     folders = (_nearest_folder(Path(os.path.realpath(place))) for place in places)
     repository, *others = dict.fromkeys(map(repository_around, folders))

@@ -11,7 +11,7 @@ from typing import Any
 from archlint.engine.configuration.file import ConfigurationFile
 from archlint.engine.configuration.keys import mistakes
 from archlint.engine.registry.registry import Registry
-from archlint.engine.registry.selection import selector_problem
+from archlint.engine.registry.selection import ALL, selector_problem
 from archlint.files.files import Files
 from archlint.manifest.text.decoding import decode_text
 from archlint.records import replace
@@ -89,9 +89,10 @@ def without_unknown_selectors(file: ConfigurationFile, registry: Registry) -> Co
         data[key] = known_selectors(data[key])
     if not data.get("select"):
         data.pop("select", None)
-    # A misspelt selector may have meant any check, so all of them block.
-    if not data.get("block") or known_selectors(data["block"]) != data["block"]:
+    if not data.get("block"):
         data.pop("block", None)
+    elif known_selectors(data["block"]) != data["block"]:
+        data["block"] = [ALL]  # a misspelt selector may have meant any check
     if "severity" in data:
         data["severity"] = {selector: data["severity"][selector] for selector in known_selectors(data["severity"])}
     if "per-file-ignores" in data:

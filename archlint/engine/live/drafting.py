@@ -22,6 +22,8 @@ from archlint.manifest.text.problems import Problem
 from archlint.manifest.text.reader import Document
 from archlint.records import replace
 
+_NO_FILES_ADVICE = "; `archlint import --help` lists the supported formats, and `archlint init` creates a manifest"
+
 
 def draft_for(manifest: Document, request: Request) -> JoinedManifest:
     """Join a valid manifest that has `from` with its files. Raises JoinError, and for `--from` UsageError."""
@@ -171,7 +173,7 @@ def _no_component_message(sources: Sequence[SourceRequest], imported: Imported) 
     """Return the error message that the given paths describe no component, with the likely reason."""
     paths = ", ".join(path for source in sources for path in source.paths)
     remarks = imported.errors or imported.remarks
-    reason = f": {remarks[0].message}" if remarks else "; `archlint import --help` lists the supported formats"
+    reason = f": {remarks[0].message}" if remarks else _NO_FILES_ADVICE
     set_aside = [entry for entry in imported.inventory.entries if entry.role != "deploys"] if imported.inventory else []
     if set_aside and not imported.errors:
         entry = next((entry for entry in set_aside if entry.rule == "development-sign"), set_aside[0])

@@ -1,4 +1,4 @@
-"""Turns the findings that `--block` doesn't select into advice, which never fails a run."""
+"""Turns the findings that `--block` doesn't select into advice, and names the checks that then can't block."""
 
 from __future__ import annotations
 
@@ -7,15 +7,21 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import FindingRemark, Report, ReportedFinding, with_remarks
-from archlint.engine.registry.selection import CORE, best_selector_weight
+from archlint.engine.registry.selection import CORE, best_selector_weight, selector_weight
 from archlint.engine.reporting.causes import recount_findings
+from archlint.notes import SETUP, Note
+from archlint.phrases import listed
 from archlint.plugin import WARNING, Check, Trait
 from archlint.records import replace
 
 if TYPE_CHECKING:
+    from archlint.engine.configuration.settings import Settings, SettingsOf
     from archlint.engine.registry.registry import Registry
+    from archlint.engine.request import Request
+    from archlint.files.discovery import Source
 
 _FindingKey = tuple[str, str, str]
+_MOST_NAMED = 4
 
 
 def with_replaced_findings(report: Report) -> Report:
@@ -71,3 +77,57 @@ def with_unselected_as_advice(report: Report, selectors: Sequence[str], registry
 
     findings = tuple(map(marked, report.findings))
     return replace(report, findings=findings, summary=recount_findings(report.summary, findings))
+
+
+def notes_on_block(
+    request: Request, sources: Sequence[Source], settings_of: SettingsOf, registry: Registry
+) -> Iterator[Note]:
+    """Yield a note on the configured selectors that `--block` leaves out, and on blocking checks that don't run."""
+    for setting in request.configurations.of_run().lists("block") if request.configurations else ():
+        if left_out := [name for name in setting.texts if not _covers(request.block, name, registry)]:
+            message = f"`--block` leaves out {listed(left_out)}, which {setting.file.name} blocks"
+            yield Note(f"{message}; remove the option to use that list", kind=SETUP)
+    manifests_by_checks: dict[tuple[str, ...], list[str]] = {}
+    manifests = [source.name for source in sources if not source.is_other]
+    for group in _by_settings(manifests, settings_of):
+        if checks := _unselected(request.block, settings_of(group[0]), registry):
+            manifests_by_checks.setdefault(checks, []).extend(group)
+    for checks, names in manifests_by_checks.items():
+        where = "" if len(names) == len(manifests) else f" for {listed(names, most=_MOST_NAMED)}"
+        verb = "isn't" if len(checks) == 1 else "aren't"
+        message = f"{listed(checks, most=_MOST_NAMED)} would block, but {verb} selected{where}"
+        yield Note(f"{message}; `--show-settings` shows the selection", kind=SETUP)
+
+
+def _covers(selectors: Sequence[str], selector: str, registry: Registry) -> bool:
+    """Return whether the selectors match every check and rule that the other selector matches."""
+    return selector in selectors or all(
+        best_selector_weight(check, selectors, rule) is not None for check, rule in _matches(selector, registry)
+    )
+
+
+def _matches(selector: str, registry: Registry) -> list[tuple[Check, str]]:
+    """Return each check and rule that the selector matches. A check without rules has the empty one."""
+    rules = ((check, rule) for check in registry.checks for rule in check.rules or ("",))
+    return [(check, rule) for check, rule in rules if selector_weight(check, selector, rule) is not None]
+
+
+def _by_settings(manifests: Sequence[str], settings_of: SettingsOf) -> list[list[str]]:
+    groups: dict[int, list[str]] = {}
+    for name in manifests:
+        groups.setdefault(id(settings_of(name)), []).append(name)
+    return list(groups.values())
+
+
+def _unselected(selectors: Sequence[str], settings: Settings, registry: Registry) -> tuple[str, ...]:
+    """Return the codes and rules that the selectors match, but that don't run."""
+    names = set()
+    for selector in selectors:
+        matches = _matches(selector, registry)
+        skipped = [(check, rule) for check, rule in matches if not settings.selects(check.code, rule)]
+        # A group such as `LIM` doesn't ask for its optional checks, unless it has no others.
+        runs_nothing = len(skipped) == len(matches)
+        for check, rule in skipped:
+            if check.default or runs_nothing:
+                names.add(f"{check.code}/{rule}" if check.code in settings.codes else check.code)
+    return tuple(sorted(names))

@@ -84,7 +84,7 @@ class Admission:
 def not_counted_row(label: str, standing: Standing) -> EvidenceRow:
     """Return the evidence row that says why a new ignore or waiver does not suppress a finding."""
     value = "only by this change, which does not count"  # programs read the value, and people the text
-    text = "by this change, but a change can't suppress its own findings"
+    text = "by this change, but a change can't suppress its own findings without `--allow-new-ignores`"
     if standing == "not-exact":
         value += f": name one thing, and give a reason in place of {PLACEHOLDER}"
         text = f"by this change, but a new suppression needs a single target and a real reason instead of {PLACEHOLDER}"

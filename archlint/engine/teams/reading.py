@@ -103,7 +103,12 @@ def _references_of(manifests: Iterable[DescribedSystem]) -> frozenset[str]:
 
 def _excluding_others(request: Request, manifests: Sequence[str]) -> Request:
     """Return the request with the paths of other teams' systems excluded from its search for manifests."""
-    rules = exclusions(other_paths(request, manifests), request)
+    paths = other_paths(request, manifests)
+    if paths and (revision := request.revision) and revision.commit:
+        # A change must not hide the team's existing files by listing them in `others`.
+        old_paths = other_paths(replace(request, may_choose_inputs=False), manifests)
+        paths = [other for other in paths if other in old_paths or not revision.holds(other.path)]
+    rules = exclusions(paths, request)
     return replace(request, exclude=tuple(dict.fromkeys((*rules, *request.exclude))))
 
 

@@ -7,6 +7,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from archlint.engine.exit_codes import CLEAN, exit_code
+from archlint.notes import SETUP
 from archlint.phrases import as_sentence, counted, listed
 from archlint.plugin import INFO
 from archlint.report.comment_heading import NOTHING_TO_REPORT, PASSED
@@ -191,7 +192,7 @@ class _ChangeComment(Comment):
 
     def _new_notes(self) -> list[str]:
         report = self.report
-        notes = [note.text for note in report.new_notes]
+        notes = [note.text for note in report.new_notes if note.kind != SETUP]
         return [*unused_lines(report), *unread_system_lines(report), *notes]
 
     @cached_property
@@ -245,6 +246,8 @@ class _ChangeComment(Comment):
         """Yield what the change was compared with, and what the comment leaves out."""
         report = self.report
         yield f"Compared with {self.since.revision}{environment_suffix(report)}."
+        # These hold for every change, so they are no reason to post a comment.
+        yield from (f"Note: {note.text}." for note in report.note_records if note.kind == SETUP)
         if self.verdict.status == "incomplete":
             gaps = "Unchecked files" if report.unchecked_files else "Open questions"
             yield f"{gaps} don't block a change unless you pass `--fail-on-not-judged`."

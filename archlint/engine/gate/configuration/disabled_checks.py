@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.configuration.search import Configuration
 from archlint.engine.configuration.settings import Settings, SettingsFinder, SettingsOf
 from archlint.engine.registration import load_registry
-from archlint.engine.registry.selection import ALL, best_selector_weight
+from archlint.engine.registry.selection import best_selector_weight
 from archlint.engine.running.deferral import load_check
 from archlint.engine.running.profiles import PROFILES
 from archlint.files.gitignore import TrackedExclusion
@@ -63,14 +63,14 @@ def find_relaxations(manifests: Sequence[str], request: Request, settings_of: Se
             yield from relaxations
             continue
         base_run = request.configurations.of_run()
-        relaxations += _relaxations_of_run(base_run, head_configurations.of_run(), name, base)
+        relaxations += _relaxations_of_run(base_run, head_configurations.of_run(), name, base, request)
 
         # If the change starts to extend a plugin's shared configuration, find what that alone would relax.
         adopted: list[RelaxedCheck] = []
         policy = _adopted_policy(request.configurations.of_manifest(name), head_configurations.of_manifest(name))
         if policy is not None:
             adopted += _relaxations_of_settings(base, head_settings.under(policy, name))
-            adopted += _relaxations_of_run(base_run, policy, name, base)
+            adopted += _relaxations_of_run(base_run, policy, name, base, request)
         for relaxation in relaxations:
             is_adopted = relaxation in adopted
             if is_adopted and relaxation.action == _OTHER_OPTIONS:
@@ -133,17 +133,19 @@ def _options(check: Check, settings: Settings) -> str:
 
 
 def _relaxations_of_run(
-    base: Configuration, head: Configuration, manifest: str, settings: Settings
+    base: Configuration, head: Configuration, manifest: str, settings: Settings, request: Request
 ) -> Iterator[RelaxedCheck]:
     """Yield the ways in which run-wide keys, such as `fail-on` and `exclude`, become less strict."""
     base_fail_on = base.stated("fail-on")
     head_fail_on = head.stated("fail-on")
-    base_level = base_fail_on.value if base_fail_on else "error"
-    head_level = head_fail_on.value if head_fail_on else "error"
+    base_level = base_fail_on.value if base_fail_on else request.default_fail_on
+    head_level = head_fail_on.value if head_fail_on else request.default_fail_on
     no_longer_failing = set(_FAILING[base_level]) - set(_FAILING[head_level])
     if no_longer_failing:
         yield RelaxedCheck(f"raises `fail-on` from {base_level} to {head_level}")
-    yield from _relaxations_of_block(base.texts("block") or (ALL,), head.texts("block") or (ALL,), settings)
+    base_block = base.texts("block") or request.default_block
+    head_block = head.texts("block") or request.default_block
+    yield from _relaxations_of_block(base_block, head_block, settings)
     if _is_switched_on(base, "fail-on-not-judged") and not _is_switched_on(head, "fail-on-not-judged"):
         yield RelaxedCheck("disables `fail-on-not-judged`")
     if _is_switched_on(base, "others") and not _is_switched_on(head, "others"):

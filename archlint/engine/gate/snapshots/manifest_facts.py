@@ -7,7 +7,7 @@ demands that the change removes.
 from __future__ import annotations
 
 import os
-from collections.abc import Collection, Container, Mapping, Sequence
+from collections.abc import Collection, Container, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from archlint.engine.gate.snapshots.rewriting import data_of, with_data
@@ -15,7 +15,7 @@ from archlint.engine.gate.snapshots.system_snapshot import Data, mappings_in
 from archlint.engine.reporting.building import system_name_in
 from archlint.files.discovery import Source
 from archlint.files.live_manifests import is_live
-from archlint.files.paths import with_slashes
+from archlint.files.paths import relative_path, with_slashes
 from archlint.manifest.field_paths import item_name, targets_of_link
 from archlint.manifest.layers import DEPLOYED, FROM, MISREAD
 from archlint.manifest.manifest import reads_files
@@ -23,11 +23,14 @@ from archlint.manifest.models import EDGE_KEYS
 from archlint.system.build import COMPONENT_SECTIONS
 
 if TYPE_CHECKING:
+    from archlint.engine.live.joining import JoinedManifest
     from archlint.files.tree import Tree
 
 _DEMANDS = frozenset({"load", "peak", "average", "capacity", "connections", "slo", "tier", "requires"})
 """The fields for a system's load and SLOs, and for the capacities that they are compared with."""
 _NON_FACT_KEYS = frozenset({"waivers", MISREAD, DEPLOYED, FROM})
+_OPTIONS_OF_FROM = frozenset({"env", "values", "var_files"})
+"""The keys that are only options for a source, such as `helm`."""
 
 DraftedLink = tuple[str, str, str]
 """The system, the source and the target of a call, publish or the like that deployment files show."""
@@ -51,7 +54,8 @@ class ManifestChanges:
         for base_name, head_name in pairs:
             base_data = base_by_file.get(base_name)
             head_data = head_by_file[head_name]
-            if base_data != head_data and (reads_files(head_data) or reads_files(base_data)):
+            has_moved = os.path.dirname(base_name) != os.path.dirname(head_name)
+            if (base_data != head_data or has_moved) and (reads_files(head_data) or reads_files(base_data)):
                 self._edited_live_manifests.append((base_name, base_data or {}, head_name, head_data))
 
     def base_with_head_facts(
@@ -75,13 +79,15 @@ class ManifestChanges:
                 changed[base_name or name] = updated
         return with_data(self._base_sources, changed)
 
-    def head_with_base_demands(self, tree: Tree) -> list[Source] | None:
+    def head_with_base_demands(self, tree: Tree, base_drafts: Mapping[str, JoinedManifest]) -> list[Source] | None:
         """Return the head manifests with their removed loads, SLOs and capacities restored, or None if unchanged."""
         changed = {name: data for name, data in self._deleted_live_manifests.items() if not tree.has(name)}
-        for _, base, name, head in self._edited_live_manifests:
+        for base_name, base, name, head in self._edited_live_manifests:
             if reads_files(base):
                 restored = _merge_missing(_restore_silencing_keys(head, base), base, _DEMANDS)
-                restored[FROM] = _choose_from_field(base, head, name, tree)
+                files = base_drafts[base_name].drawn_from if base_name in base_drafts else ()
+                left_behind = _from_field_of_old_folder(base, base_name, name, files, tree)
+                restored[FROM] = left_behind or _choose_from_field(base, head, name, tree)
                 if restored != head:
                     changed[name] = restored
         return with_data(self._head_sources, changed)
@@ -217,6 +223,22 @@ def _choose_from_field(preferred: Data, data: Data, name: str, tree: Tree) -> An
     return reachable if reachable == preferred[FROM] or not reads_files(data) else data[FROM]
 
 
+def _from_field_of_old_folder(base: Data, base_name: str, name: str, files: Iterable[str], tree: Tree) -> Data | None:
+    """Return the `from` with which a moved manifest reads its old `files`, or None unless it left them behind."""
+    way_back = relative_path(os.path.dirname(base_name) or os.curdir, os.path.dirname(name) or os.curdir)
+    if way_back == os.curdir or not any(map(tree.has, files)):
+        return None
+    from_field = dict(base[FROM]) if isinstance(base[FROM], dict) else {base[FROM]: os.curdir}
+    if from_field.keys() <= _OPTIONS_OF_FROM:
+        from_field["auto"] = os.curdir
+    for key in from_field.keys() - {"env"}:
+        paths = from_field[key] if isinstance(from_field[key], list) else [from_field[key]]
+        from_field[key] = [os.path.normpath(os.path.join(way_back, with_slashes(str(path)))) for path in paths]
+        if not all(tree.has(os.path.join(os.path.dirname(name), path)) for path in from_field[key]):
+            return None
+    return from_field
+
+
 def _reachable_from_field(data: Data, name: str, tree: Tree) -> Any:
     """Return the manifest's `from` without the paths that the tree does not have; unchanged if no source remains."""
     if not isinstance(data[FROM], dict):
@@ -229,6 +251,5 @@ def _reachable_from_field(data: Data, name: str, tree: Tree) -> Any:
         existing = [path for path in listed if key == "env" or tree.has(os.path.join(folder, with_slashes(str(path))))]
         if existing:
             reachable[key] = paths if existing == listed else existing
-    # These three keys are only options for a source, such as `helm`.
-    has_source = bool(reachable.keys() - {"env", "values", "var_files"})
+    has_source = bool(reachable.keys() - _OPTIONS_OF_FROM)
     return reachable if has_source or reachable == data[FROM] else data[FROM]

@@ -1,0 +1,171 @@
+"""`archlint gate`: `check --new-since` with defaults for the base, the ignores and the files to read."""
+
+from __future__ import annotations
+
+import copy
+import os
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from archlint.cli import check
+from archlint.cli.parameters import expand_pattern
+from archlint.cli.settings import RunSettings
+from archlint.cli.sources import objective_for, with_environment, with_sources
+from archlint.files.discovery import STANDARD_INPUT, searched_paths
+from archlint.files.errors import UsageError
+from archlint.files.git import HEAD
+from archlint.files.hook import PASS_BASE, base_of_gate, ci_variable, has_tracked_changes, is_trusted_change
+from archlint.files.paths import relative_path
+from archlint.files.revision import only_repository_around
+from archlint.notes import SETUP, Note
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.request import Request
+    from archlint.files.revision import Revision
+
+_FAIL_ON = "warning"
+_BLOCK = ("CORE",)
+_OBJECTIVE = "99.9%"
+_STANDARD_STREAMS = (0, 1, 2)
+_NO_NEW_IGNORES = Note(
+    "new ignores and waivers need `--allow-new-ignores` here, because archlint can't rule out a fork",
+    kind=SETUP,
+)
+_OPTION_OVERRIDES: dict[str | None, dict[str, Any]] = {
+    "fail_on": {"default": _FAIL_ON},
+    "block": {"default": _BLOCK, "show_default": True, "help": "Fail only on these checks. ALL blocks on every check."},
+    "new_since": {"help": "Same as BASE. All arguments are then paths."},
+    "allow_new_ignores": {"help": "Let the change suppress its findings, even if it may come from a fork."},
+    "fail_on_not_judged": {"help": "Exit with 1 if a changed file is not checked or a question is open."},
+    "objective": {"help": f"Availability SLO for deployment files without a manifest.  [default: {_OBJECTIVE}]"},
+    "show_accepted": {"hidden": True},
+}
+
+
+def _options_of_check() -> list[click.Parameter]:
+    """Return copies of the options of `check`, with the gate's defaults and help."""
+    options = [copy.copy(option) for option in check.command.params if isinstance(option, click.Option)]
+    for option in options:
+        vars(option).update(_OPTION_OVERRIDES.get(option.name, {}))
+    return [*options]
+
+
+@click.command("gate", cls=check.CheckCommand, params=_options_of_check())
+@click.argument("paths", nargs=-1, metavar="[BASE] [PATHS]...")
+@click.pass_context
+def command(context: click.Context, /, **options: Any) -> int:
+    """Block a change that adds a risk, compared with the branch or commit BASE.
+
+    In CI, BASE defaults to the base of the pull request or merge queue, or the commit before a push to the default
+    branch. Under pre-commit it defaults to the last commit, and otherwise to the default branch.
+
+    If BASE has no manifest, the deployment files are checked. The configuration in BASE overrides the defaults below.
+
+    Exit codes: 0 nothing blocks, 1 blocked, 2 usage error or no base, 3 a check couldn't run, 130 interrupted.
+    """
+    base, paths = _base_and_paths(options)
+    has_terminal = any(map(os.isatty, _STANDARD_STREAMS))
+    context.params.update(
+        paths=paths,
+        new_since=_find_base(base, paths, options["stdin_filename"]),
+        allow_new_ignores=options["allow_new_ignores"] or is_trusted_change(os.environ, has_terminal=has_terminal),
+        allow_empty=options["allow_empty"] or options["show_settings"],
+    )
+    settings = RunSettings(context)
+    assert settings.revision is not None
+    _reject_comparison_with_itself(settings.revision)
+    return check.run_check(context, settings, _with_defaults, **context.params)
+
+
+def _base_and_paths(options: dict[str, Any]) -> tuple[str | None, tuple[str, ...]]:
+    base = options["new_since"]
+    paths = options["paths"]
+    if base is None and paths:
+        base, *paths = paths
+    return base, tuple(match for path in paths for match in expand_pattern(path, not options["source"]))
+
+
+def _find_base(base: str | None, paths: tuple[str, ...], stdin_filename: str | None) -> str:
+    """Return the given base, or else that of the environment. Raises UsageError, with what to pass, if it's missing."""
+    if base is not None and not os.path.lexists(base):
+        return base
+    repository = only_repository_around(searched_paths(paths, stdin_filename)[:1])
+    if base is not None:
+        if not repository.has(base) and not repository.in_remotes(base):
+            raise UsageError(f"`{base}` is a path, but the first argument is the base; {PASS_BASE}, before any paths")
+        return base
+    found = base_of_gate(repository, os.environ)
+    if found != HEAD and not repository.has(found):
+        raise UsageError(f"can't find the base `{found}`; {repository.how_to_get_branches()}, or {PASS_BASE}")
+    return found
+
+
+def _reject_comparison_with_itself(revision: Revision) -> None:
+    """Raise UsageError if the base in CI already has the commit to check, so that any change would pass."""
+    variable = ci_variable(os.environ)
+    if not variable or not revision.commit or revision.commit != (revision.head.commit or revision.head.checkout.head):
+        return
+    # A job may check its own edits. Against any other base, such edits are only left over from its build.
+    if revision.revision == HEAD and has_tracked_changes(revision.repository):
+        return
+    raise UsageError(
+        f"no change to check, because the base `{revision.revision}` already has this commit, and `{variable}` shows "
+        "that this is CI; pass the commit before the change, as in `archlint gate HEAD~1`"
+    )
+
+
+def _with_defaults(request: Request, source: str | None, further: tuple[str, ...], objective: str | None) -> Request:
+    """Return the request with the files that the gate reads, and the settings that a fork can't change."""
+    request = replace(request, default_fail_on=_FAIL_ON, default_block=_BLOCK)
+    if not request.allow_new_ignores:
+        from archlint.engine.gate.configuration.base_settings import with_base_settings
+
+        context = click.get_current_context()
+        request = context.with_resource(with_base_settings(replace(request, setup_notes=(_NO_NEW_IGNORES,))))
+    if source is not None:
+        return with_sources(request, source, further, objective or _OBJECTIVE)
+    if STANDARD_INPUT in request.paths or _base_has_manifest(request):
+        return with_sources(request, source, further, objective_for(objective, source))
+    return _without_base_manifest(request, further, objective or _OBJECTIVE)
+
+
+def _base_has_manifest(request: Request) -> bool:
+    from archlint.engine.teams.paths import exclusions, other_paths
+    from archlint.files.old_manifests import old_manifests
+
+    assert request.revision is not None
+    # The copies of other teams' manifests don't count. Which those are, the change must not decide.
+    copies = exclusions(other_paths(replace(request, may_choose_inputs=False), ()), request)
+    is_below_places = not request.workspace
+    return bool(old_manifests(request.revision, request.places, (*copies, *request.exclude), (), is_below_places))
+
+
+def _without_base_manifest(request: Request, further: tuple[str, ...], objective: str) -> Request:
+    """Return the request for the deployment files, together with any manifests that the change adds."""
+    from archlint.engine.request import Imports
+    from archlint.engine.teams.reading import own_manifests
+    from archlint.files.live_manifests import is_live
+
+    revision = request.revision
+    assert revision is not None
+    _, manifests = own_manifests(replace(request, allow_empty=True))
+    of_manifests = with_environment(request) if any(map(is_live, manifests)) else request
+    if manifests and not revision.commit:
+        return of_manifests  # a first commit has nothing to switch off
+    folders = [path if os.path.isdir(path) else os.path.dirname(path) or os.curdir for path in request.paths]
+    if request.workspace:
+        folders = [relative_path(str(revision.repository.root))]
+    note = f"{revision.revision} has no manifest, so the deployment files are checked with an SLO of {objective}"
+    of_files = replace(
+        request,
+        paths=tuple(dict.fromkeys(folders)),
+        workspace=False,
+        other_paths=(),
+        imports=Imports(),
+        allow_empty=request.allow_empty or bool(manifests),
+        added_manifests=of_manifests if manifests else None,
+        setup_notes=(Note(note, kind=SETUP), *request.setup_notes),
+    )
+    return with_sources(of_files, "auto", further, objective)

@@ -1,0 +1,120 @@
+"""Merges the two comparisons of a change that adds the first manifest: of the deployment files, and of that manifest.
+
+The manifest takes no part in the first, so it can add findings, but never remove one.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Hashable, Iterable, Sequence
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.lazy_rows import LazyRows
+from archlint.engine.suppression.marking import with_findings
+from archlint.files.discovery import is_manifest
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding, Since
+
+_STOPS_READING = "This change adds a manifest without `from: auto`, so later changes to deployment files aren't checked"
+
+
+def with_added_manifests(of_files: Report, of_manifests: Report) -> Report:
+    """Return one report with the results of both comparisons. A finding that both have appears once."""
+    assert of_files.since is not None
+    assert of_manifests.since is not None
+    since = _merged_since(of_files.since, of_manifests.since, _merged_verdicts(of_files, of_manifests))
+    is_live = of_manifests.inventory is not None
+    has_files = bool(of_files.summary.components)
+    if has_files and of_manifests.scope.systems and not is_live:
+        since = replace(since, switched_off=(*since.switched_off, _STOPS_READING))
+    sources = {**of_files.sources, **of_manifests.sources}
+    rules = {rule.definition.code: rule for report in (of_files, of_manifests) for rule in report.rules}
+    components = of_manifests.summary.components + (0 if is_live else of_files.summary.components)
+    no_verdict = "" if has_files and not of_manifests.gaps else of_manifests.summary.no_verdict
+    report = replace(
+        of_manifests,
+        since=since,
+        summary=replace(of_manifests.summary, files=len(sources), components=components, no_verdict=no_verdict),
+        missing_fields=LazyRows(lambda: (*of_files.missing_fields, *of_manifests.missing_fields)),
+        sources=sources,
+        locations={**of_files.locations, **of_manifests.locations},
+        rules=tuple(rule for _, rule in sorted(rules.items())),
+        inventory=of_files.inventory if has_files else of_manifests.inventory,
+        note_records=_distinct(of_files.note_records, of_manifests.note_records),
+        faults=_distinct(of_files.faults, of_manifests.faults),
+        gaps=_distinct(of_files.gaps, of_manifests.gaps),
+        source_error_records=_distinct(of_files.source_error_records, of_manifests.source_error_records),
+    )
+    return with_findings(report, _union(of_files.findings, of_manifests.findings))
+
+
+def _merged_since(of_files: Since, of_manifests: Since, verdicts: tuple[FileVerdict, ...]) -> Since:
+    """Return both comparisons as one. What only a manifest can have, such as waivers, is taken from `of_manifests`."""
+    return replace(
+        of_manifests,
+        files=verdicts,
+        worse=of_files.worse | of_manifests.worse,
+        fixed=_union(of_files.fixed, of_manifests.fixed),
+        revealed=_union(of_files.revealed, of_manifests.revealed),
+        documented=_union(of_files.documented, of_manifests.documented),
+        accepted_worse=_union(of_files.accepted_worse, of_manifests.accepted_worse),
+        no_longer_judged=of_files.no_longer_judged,
+        edits=LazyRows(lambda: (*of_files.edits, *(edit for edit in of_manifests.edits if edit.is_stated))),
+        named_edits=_distinct(of_files.named_edits, of_manifests.named_edits),
+        displaced=of_files.displaced,
+        other_productions=of_files.other_productions,
+        base_notes=of_files.base_notes | of_manifests.base_notes,
+        unread_deletions=_distinct(of_files.unread_deletions, of_manifests.unread_deletions),
+        switched_off=_distinct(of_files.switched_off, of_manifests.switched_off),
+        cautions=_distinct(of_files.cautions, of_manifests.cautions),
+        code_notes=_distinct(of_files.code_notes, of_manifests.code_notes),
+    )
+
+
+def _merged_verdicts(of_files: Report, of_manifests: Report) -> tuple[FileVerdict, ...]:
+    """Return the verdicts of the first comparison on deployment files, and those of the second on all other files."""
+    assert of_files.since is not None
+    assert of_manifests.since is not None
+    manifests = {name for name in of_manifests.sources if is_manifest(os.path.basename(name))}
+    # A live manifest may answer the questions about the files that it reads.
+    answered = {
+        verdict.file for verdict in of_manifests.since.files if verdict.status == "compared" or verdict.questions
+    }
+    kept = [
+        verdict
+        for verdict in of_files.since.files
+        if verdict.file not in manifests and not (verdict.questions and verdict.file in answered)
+    ]
+    covered = {verdict.file for verdict in kept}
+    return (*kept, *(verdict for verdict in of_manifests.since.files if verdict.file not in covered))
+
+
+def _union(of_files: Sequence[ReportedFinding], of_manifests: Sequence[ReportedFinding]) -> tuple[ReportedFinding, ...]:
+    """Return the findings of both. Where both report a risk, keep the version that blocks more, or else the first."""
+    first = _worst_by_risk(of_files)
+    second = _worst_by_risk(of_manifests)
+    worse_in_second = {risk for risk, weight in second.items() if risk not in first or weight > first[risk]}
+    return (
+        *(finding for finding in of_files if _risk(finding) not in worse_in_second),
+        *(finding for finding in of_manifests if _risk(finding) in worse_in_second),
+    )
+
+
+def _risk(finding: ReportedFinding) -> Hashable:
+    """Return a key that is equal in both comparisons, although each has its own name for the system."""
+    return finding.selector, finding.file, finding.place.line
+
+
+def _worst_by_risk(findings: Iterable[ReportedFinding]) -> dict[Hashable, tuple[bool, int, int]]:
+    weights: dict[Hashable, tuple[bool, int, int]] = {}
+    for finding in findings:
+        blocks_as = 0 if finding.fails_at_most is None else 1 + min(finding.severity, finding.fails_at_most)
+        weight = finding.suppressed is None, blocks_as, finding.severity
+        weights[_risk(finding)] = max(weight, weights.get(_risk(finding), weight))
+    return weights
+
+
+def _distinct[T: Hashable](first: Iterable[T], second: Iterable[T]) -> tuple[T, ...]:
+    return tuple(dict.fromkeys((*first, *second)))
