@@ -29,7 +29,7 @@ pytestmark = [
 ]
 
 HOOK_FOR_A_README = next(run for run in RUNS if run.name == "hook-readme")
-ANCHOR = "    request = with_sources(request, source, further, objective_for(objective, source))\n"
+ANCHOR = "    request = complete(request, source, further, objective)\n"
 LOOP = """
 def count_again():
     for _ in range(5000):

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Part of `make demo`: one changed line in copies of two examples, and what the hook says. $1 is archlint.
+# Part of `make demo`: one changed line in copies of two examples, and what the gate says. $1 is archlint.
 set -eu
 archlint=$(cd "$(dirname "$1")" && pwd)/$(basename "$1")
 examples=$(cd "$(dirname "$0")/../examples" && pwd)
@@ -18,10 +18,10 @@ change() {
     git show "HEAD:$2" | sed "$3" > "$2"
     printf '\n%s A commit changes one line:\n\n' "$4"
     git --no-pager diff --unified=0 | grep '^[-+]'
-    printf '\n$ archlint check --new-since HEAD --fail-on warning\n'
+    printf '\n$ archlint gate HEAD\n'
     code=0
-    "$archlint" check --new-since HEAD --fail-on warning --no-cache || code=$?
+    "$archlint" gate HEAD --no-cache || code=$?
     test "$code" -eq 1
 }
-change bookshop chart/values-production.yaml 's/maxReplicas: 20/maxReplicas: 12/' "Blocking a risky change."
+change bookshop chart/values-production.yaml 's/minReplicas: 6/minReplicas: 1/' "Blocking a risky change."
 change checkout pay.py '/Idempotency-Key/d' "Blocking code that no longer matches its manifest."

@@ -17,14 +17,15 @@ ROOT = Path(__file__).resolve().parent.parent
 README = ROOT / "README.md"
 PAYMENTS = ROOT / "examples" / "payments"
 ARCHLINT = str(Path(sys.executable).with_name("archlint"))
-BLOCK = re.compile(r"(<!-- shown: (\w+) -->\n(?:```\w+\n)?).*?(```\n|\n<!-- end -->\n)", re.DOTALL)
+BLOCK = re.compile(r"(<!-- shown: (\w+) -->\n```\w+\n).*?(```\n)", re.DOTALL)
 RETRIES = "retries: {attempts: 3, backoff: exponential, jitter: full}"
 GIT = ("git", "-c", "user.name=demo", "-c", "user.email=demo@example.org")
 
 
 def _paragraphs(*command: str, folder: Path) -> list[str]:
-    # The examples' repositories must not depend on the user's git, or on a hook that runs this.
-    environment = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
+    # The examples' repositories must not depend on the user's git, or on a hook or pipeline that runs this.
+    environment = {name: os.environ[name] for name in ("PATH", "PYTHONPATH", "SYSTEMROOT") if name in os.environ}
+    environment |= {"ARCHLINT_NO_CACHE": "1", "PYTHONUTF8": "1"}
     environment |= {"GIT_CONFIG_GLOBAL": os.devnull, "GIT_CONFIG_NOSYSTEM": "1"}
     environment |= {"ARCHLINT_TODAY": "2026-11-20", "COLUMNS": "100", "NO_COLOR": "1"}
     result = subprocess.run(command, cwd=folder, env=environment, capture_output=True, encoding="utf-8")
@@ -32,12 +33,13 @@ def _paragraphs(*command: str, folder: Path) -> list[str]:
 
 
 def _screen(archlint: str) -> str:
-    """Return the first three findings of the first example."""
-    return "\n\n".join(_paragraphs(archlint, "check", folder=PAYMENTS)[:3]) + "\n"
+    """Return the heading and message of the first example's first three findings."""
+    findings = _paragraphs(archlint, "check", folder=PAYMENTS)[:3]
+    return "".join(re.split(r"(?m)^ +\d+ \|", finding)[0] for finding in findings)
 
 
-def _comment(archlint: str) -> str:
-    """Return the visible part of the comment on a change that adds the first example's retries, as a quotation."""
+def _gate(archlint: str) -> str:
+    """Return what the gate prints in a terminal for a change that adds the first example's retries."""
     text = (PAYMENTS / "archlint.yaml").read_text(encoding="utf-8")
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
@@ -45,10 +47,7 @@ def _comment(archlint: str) -> str:
         for step in ("init --initial-branch=main", "add .", "commit --message=Payments"):
             _paragraphs(*GIT, *step.split(), folder=folder)
         (folder / "archlint.yaml").write_text(text, encoding="utf-8")
-        options = "--new-since main --fail-on warning --format markdown"
-        comment = "\n\n".join(_paragraphs(archlint, "check", *options.split(), folder=folder))
-    comment = comment.partition("\n\n<details>")[0]
-    return "".join(f"> {line}".rstrip() + "\n" for line in comment.splitlines())
+        return "\n\n".join(_paragraphs(archlint, "gate", "--allow-new-ignores", folder=folder))
 
 
 def _cut_code(archlint: str) -> str:
@@ -59,14 +58,14 @@ def _cut_code(archlint: str) -> str:
             _paragraphs(*GIT, *step.split(), folder=folder)
         code = folder / "pay.py"
         code.write_text(re.sub(".*Idempotency-Key.*\n", "", code.read_text(encoding="utf-8")), encoding="utf-8")
-        finding = _paragraphs(archlint, "check", "--new-since", "main", "--fail-on", "warning", folder=folder)[0]
+        finding = _paragraphs(archlint, "gate", folder=folder)[0]
     return finding.partition("  Fix:")[0]
 
 
 BLOCKS: dict[str, Callable[[str], str]] = {
     "payments": lambda _: (PAYMENTS / "archlint.yaml").read_text(encoding="utf-8"),
     "screen": _screen,
-    "comment": _comment,
+    "gate": _gate,
     "code": _cut_code,
 }
 

@@ -170,6 +170,8 @@ def test_the_recipes_of_the_manual_publish_and_stop(company):
     names = ["shop", "team0", "team1", "team2"]
     with ThreadPoolExecutor(len(names)) as pool:
         assert list(pool.map(lambda name: run(name, scripts["publish"].replace("shop", name)), names)) == [0] * 4
+    (configuration,) = re.findall(r"```toml\n(others = .*?)```", page, re.DOTALL)
+    company.write("billing/archlint.toml", configuration)
     company.commit("billing")
     company.edit("billing/archlint.yaml", "replicas: 6", "replicas: 2")
     assert run("billing", "git update-ref refs/remotes/origin/main HEAD") == 0

@@ -45,7 +45,7 @@ def test_help_names_every_command_with_its_summary(archlint: Run) -> None:
 
 def test_help_starts_with_the_commands_of_every_day(archlint: Run) -> None:
     first = archlint("--help").out.partition("Common commands:\n")[2].partition("\n\n")[0]
-    assert [line.split()[0] for line in first.splitlines()] == ["check", "init", "explain"]
+    assert [line.split()[0] for line in first.splitlines()] == ["check", "gate", "init", "explain"]
 
 
 def test_each_option_of_check_stands_in_one_group(archlint: Run) -> None:

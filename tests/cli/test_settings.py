@@ -240,6 +240,7 @@ def test_what_is_named_is_read_even_where_it_is_left_out_unless_forced(archlint:
 def test_the_hook_that_names_files_leaves_out_what_is_excluded() -> None:
     hooks = {hook["id"]: hook["entry"] for hook in yaml.safe_load((ROOT / ".pre-commit-hooks.yaml").read_text("utf-8"))}
     assert hooks == {
+        "archlint-gate": "archlint gate",
         "archlint-changes": "archlint check --new-since HEAD --fail-on warning --allow-new-ignores",
         "archlint": "archlint check",
         "archlint-files": "archlint check --force-exclude",

@@ -1,4 +1,4 @@
-"""The hook `archlint-changes`, with real git and pre-commit. Its entry runs the archlint of the tests."""
+"""The hooks `archlint-changes` and `archlint-gate`, with real git and pre-commit, and the archlint of the tests."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from tests.support.gate.pipelines import github_pull_request, github_push
 from tests.support.packaging.pre_commit import ALL, RISKY, SAFE, Repository, new_repository, outcome
 
 DEPLOYMENT = """\
@@ -37,12 +38,12 @@ def web(replicas: int) -> dict[str, str]:
     return deployed("web", replicas)
 
 
-def with_hook(folder: Path, git_template: Path, arguments: list[str]) -> Repository:
+def with_hook(folder: Path, git_template: Path, arguments: list[str], hook_id: str = "archlint-changes") -> Repository:
     shop = new_repository(folder / "shop", folder / "home", git_template)
     shop.environment["PATH"] = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
     for name in ("CI", "GITHUB_BASE_REF", "CI_MERGE_REQUEST_DIFF_BASE_SHA", "CHANGE_TARGET"):
         shop.environment.pop(name, None)
-    hook = ALL["archlint-changes"] | {"language": "system", "args": arguments}
+    hook = ALL[hook_id] | {"language": "system", "args": arguments}
     (shop.folder / ".pre-commit-config.yaml").write_text(
         yaml.safe_dump({"repos": [{"repo": "local", "hooks": [hook]}]})
     )
@@ -136,3 +137,60 @@ def test_a_pipeline_is_not_green_for_ever(shop: Repository) -> None:
     shop.environment["GITHUB_BASE_REF"] = "not-fetched"
     # The clone is not shallow.
     assert "run `git fetch` to get remote branches" in shop.pre_commit("run", "--all-files").stdout
+
+
+# archlint-gate
+
+
+@pytest.fixture
+def gated(tmp_path: Path, git_template: Path) -> Repository:
+    """The same services, with the gate's hook and no options."""
+    shop = with_hook(tmp_path, git_template, [], "archlint-gate")
+    first = shop.commit(web(4) | deployed("api", 1))
+    assert outcome(first.stdout) == "Passed", first.stdout
+    return shop
+
+
+IGNORED = {"web.yaml": web(1)["web.yaml"].replace("replicas: 1", "replicas: 1  # archlint: ignore[LAW120] a demo")}
+
+
+@pytest.mark.tier("ci")
+def test_the_gate_compares_a_commit_with_the_last_one_and_allows_an_ignore(gated: Repository) -> None:
+    gated.git("switch", "-c", "other")
+    stopped = gated.commit(web(1))
+    assert outcome(stopped.stdout) == "Failed"
+    assert "since HEAD" in stopped.stdout
+    assert "SKIP=archlint-gate git commit" in stopped.stdout
+    assert outcome(gated.commit(IGNORED).stdout) == "Passed"
+    gated.commit(web(1), "--no-verify")
+    (gated.folder / "untracked.yaml").write_text(*deployed("new", 1).values())
+    assert outcome(gated.run("git", "commit", "--allow-empty", "-m", "nothing").stdout) == "Passed"
+
+
+@pytest.mark.tier("ci")
+def test_the_gate_blocks_a_push(gated: Repository, tmp_path: Path) -> None:
+    gated.git("init", "--bare", "--template=", str(tmp_path / "remote"))
+    gated.git("remote", "add", "origin", str(tmp_path / "remote"))
+    gated.git("push", "origin", "main")
+    assert gated.pre_commit("install", "-t", "pre-push").returncode == 0
+    gated.commit(web(1), "--no-verify")
+    gated.commit({"README.md": "Shop\n"}, "--no-verify")
+    stopped = gated.run("git", "push", "origin", "main")
+    assert outcome(stopped.stdout) == "Failed"
+    assert "SKIP=archlint-gate git push" in stopped.stdout
+
+
+@pytest.mark.tier("ci")
+def test_the_gate_under_pre_commit_in_a_pipeline(gated: Repository, tmp_path: Path) -> None:
+    before = gated.git("rev-parse", "HEAD")
+    gated.git("update-ref", "refs/remotes/origin/main", before)
+    gated.commit(IGNORED, "--no-verify")
+
+    def run_in(variables: dict[str, str]) -> str:
+        return Repository(gated.folder, gated.environment | variables).pre_commit("run", "--all-files").stdout
+
+    assert outcome(run_in(github_pull_request(tmp_path))) == "Passed"
+    assert "1 blocking edit since origin/main" in run_in(github_pull_request(tmp_path, is_fork=True))
+    assert f"1 finding suppressed since {before}" in run_in(github_push(tmp_path, before))
+    gated.git("update-ref", "refs/remotes/origin/main", "HEAD")
+    assert "exit code: 2" in run_in({"CI": "true"})

@@ -36,11 +36,11 @@ def test_the_first_example_has_the_three_findings_that_the_text_names() -> None:
     assert re.findall(r"(?:error|warning) ([A-Z]{3}\d{3})", shown) == ["LIM170", "PRM070", "LAW120"]
 
 
-def test_the_readme_and_the_page_of_the_gate_have_the_same_set_ups() -> None:
-    pages = (ROOT / "README.md", ROOT / "docs" / "gate.md")
-    texts = (page.read_text(encoding="utf-8").replace("](docs/", "](") for page in pages)
-    in_readme, in_guide = (re.findall(r"(?m)^\| Setup (?:.+\n)+", text) for text in texts)
-    assert in_readme == in_guide != []
+def test_the_first_screen_leads_from_the_installation_to_the_gate() -> None:
+    shown = (ROOT / "README.md").read_text(encoding="utf-8").partition("\n## ")[0]
+    steps = ("pip install .", "make test", "shown: payments", "shown: screen", "`archlint gate`", "shown: gate")
+    positions = [shown.index(step) for step in steps]
+    assert positions == sorted(positions)
 
 
 def _anchors(page: Path) -> set[str]:

@@ -27,6 +27,7 @@ import yaml
 from junitparser import JUnitXml
 
 from archlint.version import VERSION
+from tests.support.gate.pipelines import github_pull_request, gitlab_merge_request
 from tests.support.packaging.pre_commit import CORE_RISK
 from tests.support.packaging.recipes import (
     ACTION,
@@ -34,6 +35,7 @@ from tests.support.packaging.recipes import (
     GUIDE,
     PAGES,
     RECIPES,
+    RELEASED,
     RISKY,
     SAFE,
     SH,
@@ -48,6 +50,7 @@ pytestmark = pytest.mark.tier("ci")
 
 
 CLOSE = RISKY.replace("replicas: 2", "replicas: 12")  # a warning
+IGNORED_RISK = CORE_RISK.rstrip() + "  # archlint: ignore[PRM070] a trial\n"
 STATES: dict[str, str | None] = {"risky": RISKY, "safe": SAFE, "no manifest": None}
 EXIT_CODES = {"risky": 1, "safe": 0, "no manifest": 2}
 
@@ -207,7 +210,7 @@ def due(step: dict[str, Any], failed: bool, folder: Path) -> bool:
 
 
 def run_job(recipe: str, folder: Path, machine: Machine, inputs: Mapping[str, str] | None = None) -> Job:
-    workflow = yaml.safe_load(RECIPES[recipe])
+    workflow = yaml.safe_load((RECIPES | RELEASED)[recipe])
     (workflow_job,) = workflow["jobs"].values() if "jobs" in workflow else [workflow]
     job = Job()
     summary = machine.temporary / "summary"
@@ -381,35 +384,51 @@ def change(tmp_path: Path) -> Path:
     return folder
 
 
-def with_host(machine: Machine, host: Any, tmp_path: Path) -> Machine:
-    (tmp_path / "event.json").write_text('{"pull_request": {"number": 7}}', encoding="utf-8")
+def with_host(machine: Machine, host: Any, tmp_path: Path, provider: str, *, is_fork: bool = False) -> Machine:
+    """Return the machine in a pull request's pipeline on "github" or "gitlab", with the stand-in as the API."""
     api = f"http://127.0.0.1:{host.server_port}"
-    github = {"GITHUB_API_URL": api, "GITHUB_REPOSITORY": "shop/web", "GITHUB_EVENT_PATH": str(tmp_path / "event.json")}
-    gitlab = {"CI_API_V4_URL": api, "CI_PROJECT_ID": "42", "CI_MERGE_REQUEST_IID": "7",
-              "CI_MERGE_REQUEST_DIFF_BASE_SHA": "origin/main",
-              "CI_MERGE_REQUEST_TARGET_BRANCH_NAME": "main", "ARCHLINT_GITLAB_TOKEN": "token"}  # fmt: skip
-    return replace(machine, environment=machine.environment | github | gitlab)
+    if provider == "github":
+        variables = github_pull_request(tmp_path, is_fork=is_fork) | {"GITHUB_API_URL": api}
+    else:
+        variables = gitlab_merge_request("origin/main", is_fork=is_fork)
+        variables |= {"CI_API_V4_URL": api, "ARCHLINT_GITLAB_TOKEN": "token"}
+    return replace(machine, environment=machine.environment | variables)
 
 
-def test_a_pull_request_has_one_comment(change: Path, host: Any, machine: Machine, tmp_path: Path) -> None:
-    there = with_host(machine, host, tmp_path)
-    assert "comment written" in run_job("github with a comment", change, there).log
-    assert "comment is up to date" in run_job("github with a comment", change, there).log
+@pytest.mark.parametrize("recipe", ["github with a comment", "released github"])
+def test_a_pull_request_has_one_comment(recipe: str, change: Path, host: Any, machine: Machine, tmp_path: Path) -> None:
+    there = with_host(machine, host, tmp_path, "github")
+    assert "comment written" in run_job(recipe, change, there).log
+    assert "comment is up to date" in run_job(recipe, change, there).log
     assert len(host.notes) == 2
     assert "### archlint: failed, 1 blocking edit" in host.notes[1]
     (change / "archlint.yaml").write_text(str(STATES["safe"]), encoding="utf-8")
-    assert "comment updated" in run_job("github with a comment", change, there).log
+    assert "comment updated" in run_job(recipe, change, there).log
     assert "### archlint: passed, nothing to report" in host.notes[1]
     (change / "archlint.toml").write_text("broken", encoding="utf-8")
-    assert run_job("github with a comment", change, there).exit_code == 2
+    assert run_job(recipe, change, there).exit_code == 2
     assert "this change was not checked" in host.notes[1]
     assert {path for _, path in host.asked} == {
         "/user", "/repos/shop/web/issues/7/comments", "/repos/shop/web/issues/comments/1"}  # fmt: skip
 
 
-def test_the_template_is_the_recipe() -> None:
+@pytest.mark.parametrize(("is_fork", "code"), [(False, 0), (True, 1)])
+def test_a_pull_request_accepts_a_risk_unless_it_is_from_a_fork(
+    is_fork: bool, code: int, change: Path, host: Any, machine: Machine, tmp_path: Path
+) -> None:
+    (change / "archlint.yaml").write_text(IGNORED_RISK, encoding="utf-8")
+    job = run_job("github with a comment", change, with_host(machine, host, tmp_path, "github", is_fork=is_fork))
+    assert job.exit_code == code, job.log
+    assert ("--allow-new-ignores" in job.summary) == is_fork
+
+
+def test_the_action_rejects_another_command(change: Path, machine: Machine) -> None:
+    assert run_job("github with a comment", change, machine, {"command": "slo"}).exit_code == 2
+
+
+def test_the_older_template_is_the_released_recipe() -> None:
     template = TEMPLATES["gitlab.yml"]
-    recipe = RECIPES["gitlab with a comment"]
+    recipe = RELEASED["released gitlab"]
     # Projects include the template, so it must keep blocking what it did.
     assert gitlab_job(template) == gitlab_job(recipe.replace(" --block CORE", ""))
     assert list(yaml.safe_load(template)) == ["archlint"]  # it includes nothing, so a copy of it works
@@ -418,32 +437,30 @@ def test_the_template_is_the_recipe() -> None:
 def test_a_fork_without_rights_fails_no_build(change: Path, host: Any, machine: Machine, tmp_path: Path) -> None:
     host.refuses = True
     (change / "archlint.yaml").write_text(str(STATES["safe"]), encoding="utf-8")
-    job = run_job("github with a comment", change, with_host(machine, host, tmp_path))
+    job = run_job("github with a comment", change, with_host(machine, host, tmp_path, "github"))
     assert (job.exit_code, len(host.notes)) == (0, 1)
     assert "the job needs write permission on pull requests" in job.log
 
 
 def test_a_merge_request_has_a_comment(change: Path, host: Any, machine: Machine, tmp_path: Path) -> None:
     script = "\n".join(gitlab_job(TEMPLATES["gitlab-comment.yml"])["script"])
-    result = with_host(machine, host, tmp_path).run(SH, script, change)
+    result = with_host(machine, host, tmp_path, "gitlab").run(SH, script, change)
     assert result.returncode == 0, result.stdout
     assert "### archlint: passed, 1 new finding" in host.notes[1]
     assert ("POST", "/projects/42/merge_requests/7/notes") in host.asked
 
 
+@pytest.mark.parametrize("recipe", ["gitlab with a comment", "released gitlab"])
 @pytest.mark.parametrize(
-    ("project", "code", "said"), [("42", 0, "Reason: a trial"), ("43", 1, "failed, 1 blocking edit")]
+    ("is_fork", "code", "said"), [(False, 0, "Reason: a trial"), (True, 1, "failed, 1 blocking edit")]
 )
 def test_a_merge_request_accepts_a_risk_unless_it_is_from_a_fork(
-    project: str, code: int, said: str, change: Path, host: Any, machine: Machine, tmp_path: Path
+    recipe: str, is_fork: bool, code: int, said: str, change: Path, host: Any, machine: Machine, tmp_path: Path
 ) -> None:
-    (change / "archlint.yaml").write_text(
-        CORE_RISK.rstrip() + "  # archlint: ignore[PRM070] a trial\n", encoding="utf-8"
-    )
-    job = gitlab_job(RECIPES["gitlab with a comment"])
-    there = with_host(machine, host, tmp_path)
-    projects = {"CI_MERGE_REQUEST_PROJECT_ID": "42", "CI_MERGE_REQUEST_SOURCE_PROJECT_ID": project}
-    results = [there.run(SH, "\n".join(job[part]), change, projects) for part in ("script", "after_script")]
+    (change / "archlint.yaml").write_text(IGNORED_RISK, encoding="utf-8")
+    job = gitlab_job((RECIPES | RELEASED)[recipe])
+    there = with_host(machine, host, tmp_path, "gitlab", is_fork=is_fork)
+    results = [there.run(SH, "\n".join(job[part]), change) for part in ("script", "after_script")]
     assert [result.returncode for result in results] == [code, 0], results[0].stdout
     assert said in host.notes[1]
     assert (change / job["artifacts"]["reports"]["codequality"]).exists()

@@ -1,7 +1,4 @@
-"""docs/tutorial.md, followed by somebody who has nothing but Git and Python: every command, in its order.
-
-The steps that need Prometheus are in tests/real/test_tutorial.py.
-"""
+"""docs/tutorial.md, followed by somebody who has nothing but Git and Python: every command, in its order."""
 
 from __future__ import annotations
 
@@ -9,13 +6,14 @@ import os
 import re
 import subprocess
 from pathlib import Path
-from typing import Any
 
 import pytest
 
-from tests.support.tutorial import BLOCK, PRINTS, ROOT, TEXT, assert_output_is_shown, script
+from tests.support.tutorial import BLOCK, PRINTS, ROOT, TUTORIAL, assert_output_is_shown, script
 
 pytestmark = pytest.mark.tier("ci")
+
+TEXT = TUTORIAL.read_text(encoding="utf-8")
 
 
 def test_each_block_is_a_step_a_file_or_their_output() -> None:
@@ -29,23 +27,21 @@ def test_each_step_that_runs_archlint_shows_its_output() -> None:
 
 
 @pytest.mark.needs("sh")
-def test_the_tutorial_works(tmp_path: Path, host: Any) -> None:
-    (tmp_path / "event.json").write_text('{"pull_request": {"number": 1}}', encoding="utf-8")
+def test_the_tutorial_works(tmp_path: Path) -> None:
     foreign = re.compile("GIT_|PRE_COMMIT|ARCHLINT_(?!TODAY)|VIRTUAL_ENV|PYTHONPATH$|COLUMNS$")
     environment = {name: value for name, value in os.environ.items() if not foreign.match(name)}
     environment |= {
         "HERE": str(tmp_path), "ARCHLINT": str(ROOT), "HOME": str(tmp_path), "PRE_COMMIT_HOME": str(tmp_path / "hooks"),
         "PIP_COMPILE": "0",  # most of an installation is never imported
-        "GITHUB_API_URL": f"http://127.0.0.1:{host.server_port}", "GITHUB_REPOSITORY": "shop/shop",
-        "GITHUB_TOKEN": "token", "GITHUB_EVENT_PATH": str(tmp_path / "event.json"),
         **{f"GIT_{role}_{what}": value for role in ("AUTHOR", "COMMITTER")
            for what, value in (("NAME", "reader"), ("EMAIL", "reader@example.org"))},
     }  # fmt: skip
+    keyboard, terminal = os.openpty()  # the reader has one, so the gate offers ignore comments
     result = subprocess.run(
-        ["bash", "-c", "".join(script(without=["measure"]))], cwd=tmp_path, env=environment, timeout=900,
-        stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+        ["bash", "-c", "".join(script(TUTORIAL))], cwd=tmp_path, env=environment, timeout=900,
+        stdin=terminal, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
     )  # fmt: skip
+    os.close(terminal)
+    os.close(keyboard)
     assert result.returncode == 0, result.stdout[-4000:]
-    assert ("POST", "/repos/shop/shop/issues/1/comments") in host.asked
-    assert "PRM070" in host.notes[1]
-    assert_output_is_shown("step", tmp_path)
+    assert_output_is_shown(TUTORIAL, tmp_path)

@@ -1,4 +1,4 @@
-"""docs/tutorial.md, from the repository to its first wall; and the weekly job of docs/reference/ci.md on the result."""
+"""The sample metrics in docs/monitoring.md, up to the first bottleneck; and the weekly job on the result."""
 
 import os
 import re
@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tests.support.tutorial import ROOT, assert_output_is_shown, script
+from tests.support.tutorial import MONITORING, ROOT, assert_output_is_shown, script
 
 pytestmark = pytest.mark.tier("ci")
 
@@ -37,8 +37,8 @@ def test_from_a_repository_to_a_first_wall(program, tmp_path):
     (tmp_path / "archlint").symlink_to(ROOT)
     with socket.create_server(("127.0.0.1", 0)) as probe:
         port = probe.getsockname()[1]
-    with_commits = ["gate", "a risky change", "pull request", "cite", "cut the code", "switch back"]
-    steps = "".join(script(without=["install", "what if", *with_commits]))
+    (tmp_path / "shop").mkdir()
+    steps = "cd shop && git init --quiet\n" + "".join(script(MONITORING))
     steps = "trap 'kill $! 2>/dev/null' EXIT\n" + steps.replace("kill $!", "true") + weekly_job()
     environment = {
         "ARCHLINT_TODAY": os.environ["ARCHLINT_TODAY"],
@@ -53,4 +53,4 @@ def test_from_a_repository_to_a_first_wall(program, tmp_path):
     )  # fmt: skip
     assert "the same time: 0, 0 pushed" in result.stdout, result.stdout[-4000:]
     assert re.search(r"gh pr create.*\nafter the peak: 0, 1 pushed", result.stdout), result.stdout[-4000:]
-    assert_output_is_shown("measure", tmp_path)
+    assert_output_is_shown(MONITORING, tmp_path)

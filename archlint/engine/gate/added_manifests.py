@@ -98,12 +98,17 @@ def _union(of_files: Sequence[ReportedFinding], of_manifests: Sequence[ReportedF
     worse_in_second = {risk for risk, weight in second.items() if risk not in first or weight > first[risk]}
     return (
         *(finding for finding in of_files if _risk(finding) not in worse_in_second),
-        *(finding for finding in of_manifests if _risk(finding) in worse_in_second),
+        *(_with_own_causes(finding) for finding in of_manifests if _risk(finding) in worse_in_second),
     )
 
 
+def _with_own_causes(finding: ReportedFinding) -> ReportedFinding:
+    # Both systems may have the same name, and findings with one cause are shown as one.
+    return replace(finding, causes=tuple(("manifest", *cause) for cause in finding.causes))
+
+
 def _risk(finding: ReportedFinding) -> Hashable:
-    """Return a key that is equal in both comparisons, although each has its own name for the system."""
+    """Return a key that is equal in both comparisons, whatever each calls the system."""
     return finding.selector, finding.file, finding.place.line
 
 
@@ -112,7 +117,8 @@ def _worst_by_risk(findings: Iterable[ReportedFinding]) -> dict[Hashable, tuple[
     for finding in findings:
         blocks_as = 0 if finding.fails_at_most is None else 1 + min(finding.severity, finding.fails_at_most)
         weight = finding.suppressed is None, blocks_as, finding.severity
-        weights[_risk(finding)] = max(weight, weights.get(_risk(finding), weight))
+        for risk in map(_risk, (finding, *finding.replaces)):
+            weights[risk] = max(weight, weights.get(risk, weight))
     return weights
 
 

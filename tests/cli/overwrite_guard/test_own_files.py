@@ -75,6 +75,8 @@ REFUSED = [
     "baseline write --baseline -",
     "check --from compose . -o compose.yaml",
     "check -o compose.yaml",
+    "gate -o compose.yaml",
+    "gate -o json=archlint.yaml",
     "check notes.md -o notes.md --no-such-option",
     "check -o notes.md -o json=archlint.yaml",
     "drift archlint.yaml --against compose . -o compose.yaml",

@@ -240,7 +240,7 @@ WRITERS = (
     "explain LAW020 -o", "catalog laws -o", "schema -o", "plugins -o", "import compose inner/compose.yaml -o",
     "drift archlint.yaml --against compose inner/compose.yaml -o", "obligations -o", "obligations --write",
     "runbook -o", "impact -o", "slo -o", "headroom -o", "graph -o", "cost -o", "report -o", "design needs.yaml -o",
-    "export -o",
+    "export -o", "gate --exit-zero --output",
 )  # fmt: skip
 
 

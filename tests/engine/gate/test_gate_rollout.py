@@ -21,6 +21,7 @@ pytestmark = [pytest.mark.tier("ci"), pytest.mark.needs("sh")]
 
 PAGE = (Path(__file__).parents[3] / "docs/teams.md").read_text(encoding="utf-8")
 SCRIPTS = dict(re.findall(r"<!-- script: (\w+) -->\n```sh\n(.*?)\n```", PAGE, re.DOTALL))
+(EVERYTHING,) = re.findall(r'`(block = \["ALL"\])`', PAGE)
 CODE = r"[A-Z]{3}\d{3}"
 MANIFEST = """\
 archlint: 1
@@ -65,6 +66,7 @@ def merge(files: dict[str, str]) -> None:
 def repository(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("PATH", str(Path(sys.executable).parent), prepend=os.pathsep)
+    monkeypatch.setenv("GIT_PREFIX", "")  # as in a git hook, where new ignores count
     git("init", "--template=", "-b", "main")
     merge({"archlint.yaml": MANIFEST})
 
@@ -112,22 +114,25 @@ def test_the_first_stage_selects_one_scheduling_rule(field, exit_code):
 def test_only_the_third_stage_blocks_an_unrelated_warning():
     edit("archlint.yaml", *LITTLE_HEADROOM)
     assert run(SCRIPTS["core"]) == (0, set())
-    assert run(SCRIPTS["everything"])[0] == 1
+    git("stash")
+    merge({"archlint.toml": EVERYTHING})
+    git("stash", "pop")
+    assert run(SCRIPTS["core"])[0] == 1
 
 
 def test_change_checks_run_only_if_they_are_selected():
     edit("archlint.yaml", *DELETED_BACKUP)
-    assert run(SCRIPTS["core"].replace("--block CORE", "--select OPS010")) == (0, set())
-    assert run(SCRIPTS["core"].replace("--block CORE", "--select CORE")) == (1, {"CHG007"})
+    assert run(f"{SCRIPTS['core']} --select OPS010") == (0, set())
+    assert run(f"{SCRIPTS['core']} --select CORE") == (1, {"CHG007"})
 
 
 def test_the_second_stage_blocks_the_checks_that_it_adds():
     (configuration,) = re.findall(r"```toml\n(block = .*\n)```", PAGE)
     merge({"archlint.toml": configuration})
     edit("archlint.yaml", "timeout: 2s", "timeout: none")
-    assert run(SCRIPTS["everything"]) == (0, set())
+    assert run(SCRIPTS["core"]) == (0, set())
     edit("archlint.yaml", "per_replica: 1000/s", "per_replica: 200/s")
-    assert run(SCRIPTS["everything"]) == (1, {"LAW130"})
+    assert run(SCRIPTS["core"]) == (1, {"LAW130"})
 
 
 @pytest.mark.parametrize(
@@ -149,20 +154,21 @@ def test_the_starter_profile_blocks_only_declared_risks(change, exit_code):
     assert run(f"{SCRIPTS['core']} --profile starter")[0] == exit_code
 
 
-def test_only_the_third_stage_enforces_company_rules():
-    merge(POLICY)
-    edit("archlint.yaml", "replicas: 6", "replicas: 7")
-    assert run(SCRIPTS["everything"]) == (0, set())
-    edit("archlint.yaml", "replicas: 7", "replicas: 8")
-    assert run(SCRIPTS["core"]) == (0, set())
-    assert run(SCRIPTS["everything"]) == (1, {"ACM101"})
+@pytest.mark.parametrize(
+    ("block", "replicas", "expected"),
+    [(EVERYTHING, 7, (0, set())), ("", 8, (0, set())), (EVERYTHING, 8, (1, {"ACM101"}))],
+)
+def test_only_the_third_stage_enforces_company_rules(block, replicas, expected):
+    merge(POLICY | {"archlint.toml": POLICY["archlint.toml"] + block})
+    edit("archlint.yaml", "replicas: 6", f"replicas: {replicas}")
+    assert run(SCRIPTS["core"]) == expected
 
 
 def test_a_change_that_deletes_company_rules_still_gets_its_comment():
-    merge(POLICY)
+    merge(POLICY | {"archlint.toml": POLICY["archlint.toml"] + EVERYTHING})
     git("rm", *POLICY)
     edit("archlint.yaml", "replicas: 6", "replicas: 8")
-    assert run(SCRIPTS["everything"]) == (1, {"ACM101"})
+    assert run(SCRIPTS["core"]) == (1, {"ACM101"})
 
 
 @pytest.mark.parametrize("command", ["slo", "headroom", "impact", "runbook", "export"])

@@ -19,6 +19,10 @@ GATE, REFERENCE = ((ROOT / page).read_text(encoding="utf-8") for page in PAGES)
 GUIDE = GATE.partition("\n## Set up CI\n")[2].partition("\n## ")[0] + REFERENCE
 RECIPE = re.compile(r"<!-- recipe: ([^>]*?) -->\n```(?:sh|yaml|groovy)\n(.*?)```\n", re.DOTALL)
 RECIPES: dict[str, str] = dict(RECIPE.findall(GUIDE))
+RELEASED = {
+    f"released {file.stem}": file.read_text(encoding="utf-8")
+    for file in (ROOT / "tests/packaging/released_recipes").iterdir()
+}
 ACTION: dict[str, Any] = yaml.safe_load((ROOT / "action.yml").read_text(encoding="utf-8"))
 
 
@@ -30,13 +34,14 @@ GitLabLoader.add_constructor("!reference", lambda loader, node: tuple(loader.con
 
 
 def gitlab_job(text: str) -> dict[str, Any]:
-    """Return the one job of a file for GitLab. Its script has the steps that it refers to in the included file."""
+    """Return the one job of a file for GitLab and its includes. Its script has the steps that it refers to."""
     jobs = yaml.load(text, GitLabLoader)
     included = {}
-    for include in jobs.pop("include", ()):
-        included |= yaml.safe_load((ROOT / include["file"]).read_text(encoding="utf-8"))
-    assert all(name.startswith(".") for name in included)  # it adds no job
-    (job,) = jobs.values()
+    includes = jobs.pop("include", [])
+    for include in includes:  # the list grows by the nested ones
+        included |= yaml.load((ROOT / (include.get("file") or include["local"])).read_text("utf-8"), GitLabLoader)
+        includes += included.pop("include", [])
+    (job,) = (job for name, job in (included | jobs).items() if not name.startswith("."))
     script = []
     for step in job["script"]:
         if isinstance(step, tuple):
