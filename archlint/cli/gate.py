@@ -71,7 +71,7 @@ def command(context: click.Context, /, **options: Any) -> int:
         paths=paths,
         new_since=_find_base(base, paths, options["stdin_filename"]),
         allow_new_ignores=options["allow_new_ignores"] or is_trusted_change(os.environ, has_terminal=has_terminal),
-        allow_empty=options["allow_empty"] or options["show_settings"],
+        allow_empty=options["allow_empty"] or options["show_settings"] or options["show_files"],
     )
     settings = RunSettings(context)
     assert settings.revision is not None
@@ -126,20 +126,34 @@ def _with_defaults(request: Request, source: str | None, further: tuple[str, ...
         request = context.with_resource(with_base_settings(replace(request, setup_notes=(_NO_NEW_IGNORES,))))
     if source is not None:
         return with_sources(request, source, further, objective or _OBJECTIVE)
-    if STANDARD_INPUT in request.paths or _base_has_manifest(request):
-        return with_sources(request, source, further, objective_for(objective, source))
-    return _without_base_manifest(request, further, objective or _OBJECTIVE)
+    if STANDARD_INPUT not in request.paths and not _base_manifests(request, in_run=not request.workspace):
+        above = _manifests_above(request)
+        if not above:
+            return _without_base_manifest(request, further, objective or _OBJECTIVE)
+        request = replace(request, paths=(*request.places, *above))
+    return with_sources(request, source, further, objective_for(objective, source))
 
 
-def _base_has_manifest(request: Request) -> bool:
+def _base_manifests(request: Request, *, in_run: bool) -> list[str]:
+    """Return the team's manifests in the base commit: all, or with `in_run` those in the run's paths."""
     from archlint.engine.teams.paths import exclusions, other_paths
     from archlint.files.old_manifests import old_manifests
 
     assert request.revision is not None
     # The copies of other teams' manifests don't count. Which those are, the change must not decide.
     copies = exclusions(other_paths(replace(request, may_choose_inputs=False), ()), request)
-    is_below_places = not request.workspace
-    return bool(old_manifests(request.revision, request.places, (*copies, *request.exclude), (), is_below_places))
+    manifests = old_manifests(request.revision, request.places, (*copies, *request.exclude), (), in_run)
+    return [manifest.name for manifest in manifests]
+
+
+def _manifests_above(request: Request) -> list[str]:
+    """Return the base commit's manifests in the nearest folder that contains the run's paths and has any."""
+    from archlint.engine.findings.scope import includes_folder
+
+    folders = {name: os.path.dirname(os.path.abspath(name)) for name in _base_manifests(request, in_run=False)}
+    above = [folder for folder in folders.values() if all(includes_folder([folder], place) for place in request.places)]
+    nearest = max(above, key=len, default=None)
+    return [relative_path(name) for name, folder in folders.items() if folder == nearest]
 
 
 def _without_base_manifest(request: Request, further: tuple[str, ...], objective: str) -> Request:
@@ -157,7 +171,8 @@ def _without_base_manifest(request: Request, further: tuple[str, ...], objective
     folders = [path if os.path.isdir(path) else os.path.dirname(path) or os.curdir for path in request.paths]
     if request.workspace:
         folders = [relative_path(str(revision.repository.root))]
-    note = f"{revision.revision} has no manifest, so the deployment files are checked with an SLO of {objective}"
+    here = " here" if _base_manifests(request, in_run=False) else ""
+    note = f"{revision.revision} has no manifest{here}, so the gate reads deployment files, with an SLO of {objective}"
     of_files = replace(
         request,
         paths=tuple(dict.fromkeys(folders)),

@@ -93,7 +93,7 @@ class Request:
     revision: Revision | None = None
     allow_new_ignores: bool = False
     may_choose_inputs: bool = True
-    """Whether a change may add paths to `others`, or remove a manifest. `gate` doesn't let a fork do that."""
+    """Whether a change may add paths to `others`, or take files out of the check. `gate` doesn't let a fork."""
     fail_on_not_judged: bool = False
     rules: tuple[str, ...] = ()
     check_timeout: float = CHECK_TIMEOUT

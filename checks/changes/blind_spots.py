@@ -19,6 +19,8 @@ def no_longer_read(part: LostPart) -> Iterator[FileFinding]:
     - Warning: only archlint fails on it, and something drops out of the analysis as a result.
     - Warning: the change relabels production files as another environment, an example or a test, so something drops out
       of the analysis.
+    - Warning: the change edits a file that a live manifest's `from` no longer reaches. For a fork, taking any file or
+      manifest out of the check is enough.
 
     Why it matters: configuration that doesn't render can't be deployed, and it blocks every later change. Files that
     archlint can't read produce no findings, so their problems appear to be fixed.

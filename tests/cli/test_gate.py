@@ -13,6 +13,7 @@ import pytest
 from tests.support.gate import pipelines as ci
 from tests.support.gate.one_service import IGNORE, LIVE, blocked, gate_report, manifest, objects
 from tests.support.gate.repository import commit, git, write
+from tests.support.gate.running import blocking_findings
 
 SINGLE = [("LAW120", "archlint.yaml")]
 OVERLOADED = manifest(3) + "    load: {peak: 900/s}\n    capacity: {per_replica: 100/s}\n"
@@ -247,6 +248,16 @@ def test_paths_follow_the_base(archlint):
     assert_asks_for_a_base(archlint("gate", "pay"))
 
 
+@pytest.mark.parametrize("folder", ["k8s", "src/app"])
+def test_a_folder_without_a_manifest_gets_the_one_above_it(folder, archlint, monkeypatch):
+    commit({"archlint.yaml": LIVE, "k8s/web.yaml": objects(3), "src/app/README.md": ""})
+    write({"k8s/web.yaml": objects(1)})
+    monkeypatch.chdir(folder)
+    _, report = gate_report(archlint, "--allow-new-ignores")
+    assert [finding["code"] for finding in blocking_findings(report)] == ["LAW120"]
+    assert not report.get("notes")
+
+
 # The defaults
 
 
@@ -406,10 +417,44 @@ def test_a_fork_cannot_remove_a_manifest(command, archlint, fork):
     commit({"team/archlint.yaml": manifest(3, "team")})
     on_branch({})
     git(*command.split())
-    result = archlint("gate")
-    assert result.code == 2
-    assert "team/archlint.yaml" in result.err
-    assert archlint("gate", "--allow-new-ignores").code == 0
+    assert blocked(archlint) == [("CHG090", "team/archlint.yaml")]
+    assert blocked(archlint, "--allow-new-ignores") == []
+
+
+@pytest.mark.needs("symlinks")
+def test_a_fork_cannot_replace_a_manifest_with_a_link(archlint, fork):
+    commit({"team/archlint.yaml": manifest(3, "team")})
+    on_branch({})
+    git("mv", "team/archlint.yaml", "team/old.txt")
+    os.symlink("old.txt", "team/archlint.yaml")
+    assert blocked(archlint) == [("CHG090", "team/archlint.yaml")]
+
+
+def test_a_removed_manifest_does_not_block_another_teams_gate(archlint, fork):
+    commit({"team/archlint.yaml": manifest(3, "team")})
+    on_branch({})
+    git("rm", "archlint.yaml")
+    assert blocked(archlint, "origin/main", "team") == []
+
+
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize("from_field", ["none", "{kubernetes: other}", "{auto: other}", None])
+def test_a_fork_cannot_redirect_a_manifest_even_without_an_slo(from_field, archlint, fork):
+    live = "archlint: 1\nfrom: {kubernetes: k8s}\nsystem: {name: team}\n"
+    commit({"team/archlint.yaml": live, "team/k8s/web.yaml": objects(3), "team/other/web.yaml": objects(3)})
+    on_branch({"team/k8s/web.yaml": objects(1)})
+    if from_field:
+        write({"team/archlint.yaml": live.replace("{kubernetes: k8s}", from_field) + "services: {web: {}}\n"})
+    else:
+        git("rm", "team/archlint.yaml")
+    assert {"CHG090", "CHG091"} & {code for code, _ in blocked(archlint)}
+
+
+def test_a_fork_can_move_deployment_files(archlint, fork):
+    commit({"archlint.yaml": LIVE.replace("auto", "{kubernetes: k8s}"), "k8s/web.yaml": objects(3)})
+    on_branch({"archlint.yaml": LIVE.replace("auto", "{kubernetes: deploy}")})
+    git("mv", "k8s", "deploy")
+    assert blocked(archlint) == []
 
 
 def test_a_fork_can_move_a_manifest(archlint, fork):

@@ -6,18 +6,21 @@ The manifest takes no part in the first, so it can add findings, but never remov
 from __future__ import annotations
 
 import os
-from collections.abc import Hashable, Iterable, Sequence
+from collections.abc import Hashable, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.lazy_rows import LazyRows
+from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.engine.suppression.marking import with_findings
 from archlint.files.discovery import is_manifest
+from archlint.manifest.text.reader import read
+from archlint.phrases import listed
 from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding, Since
 
-_STOPS_READING = "This change adds a manifest without `from: auto`, so later changes to deployment files aren't checked"
+_FILES_NAMED = 3
 
 
 def with_added_manifests(of_files: Report, of_manifests: Report) -> Report:
@@ -27,8 +30,8 @@ def with_added_manifests(of_files: Report, of_manifests: Report) -> Report:
     since = _merged_since(of_files.since, of_manifests.since, _merged_verdicts(of_files, of_manifests))
     is_live = of_manifests.inventory is not None
     has_files = bool(of_files.summary.components)
-    if has_files and of_manifests.scope.systems and not is_live:
-        since = replace(since, switched_off=(*since.switched_off, _STOPS_READING))
+    if has_files and of_manifests.scope.systems:
+        since = replace(since, switched_off=(*since.switched_off, *_later_gaps(of_files, of_manifests)))
     sources = {**of_files.sources, **of_manifests.sources}
     rules = {rule.definition.code: rule for report in (of_files, of_manifests) for rule in report.rules}
     components = of_manifests.summary.components + (0 if is_live else of_files.summary.components)
@@ -47,18 +50,47 @@ def with_added_manifests(of_files: Report, of_manifests: Report) -> Report:
         gaps=_distinct(of_files.gaps, of_manifests.gaps),
         source_error_records=_distinct(of_files.source_error_records, of_manifests.source_error_records),
     )
-    return with_findings(report, _union(of_files.findings, of_manifests.findings))
+    return with_findings(report, _union(of_files.findings, _without_accepted_edits(of_manifests, of_files)))
+
+
+def _later_gaps(of_files: Report, of_manifests: Report) -> Iterator[str]:
+    """Yield a sentence on each way in which later changes, which only get the second comparison, are checked less."""
+    if of_manifests.inventory is None:
+        yield "This change adds a manifest without `from: auto`, so later changes to deployment files aren't checked"
+        return
+    if unread := sorted(_deployment_files(of_files) - _deployment_files(of_manifests)):
+        files = listed(unread, most=_FILES_NAMED)
+        yield f"This change adds a manifest that doesn't include {files}, so later changes there aren't checked"
+    sites = of_manifests.scope.own_sites.values()
+    if not any(_has_slo(of_manifests.sources.get(site.manifest, "")) for site in sites):
+        yield "This change adds a manifest without `system.slo`, so new single points of failure no longer block"
+
+
+def _deployment_files(report: Report) -> set[str]:
+    return {file for site in report.scope.own_sites.values() for file in site.files}
+
+
+def _has_slo(manifest: str) -> bool:
+    """Return whether the system, a flow or a component of the manifest has an `slo`."""
+    data = read(manifest.encode(), "manifest").data or {}
+    sections = [section for section in data.values() if isinstance(section, dict)]
+    elements = [*sections, *(element for section in sections for element in section.values())]
+    return any(isinstance(element, dict) and element.get("slo", "none") != "none" for element in elements)
 
 
 def _merged_since(of_files: Since, of_manifests: Since, verdicts: tuple[FileVerdict, ...]) -> Since:
     """Return both comparisons as one. What only a manifest can have, such as waivers, is taken from `of_manifests`."""
+    # The findings of a first manifest don't block a team, but must not pass unseen either.
+    in_manifests = (finding for finding in of_manifests.revealed if is_manifest(os.path.basename(finding.file)))
+    documented = {finding.fingerprint: replace(finding, suppressed=None) for finding in in_manifests}
+    documented |= {finding.fingerprint: finding for finding in of_manifests.documented}
     return replace(
         of_manifests,
         files=verdicts,
         worse=of_files.worse | of_manifests.worse,
         fixed=_union(of_files.fixed, of_manifests.fixed),
         revealed=_union(of_files.revealed, of_manifests.revealed),
-        documented=_union(of_files.documented, of_manifests.documented),
+        documented=_union(of_files.documented, tuple(documented.values())),
         accepted_worse=_union(of_files.accepted_worse, of_manifests.accepted_worse),
         no_longer_judged=of_files.no_longer_judged,
         edits=LazyRows(lambda: (*of_files.edits, *(edit for edit in of_manifests.edits if edit.is_stated))),
@@ -89,6 +121,18 @@ def _merged_verdicts(of_files: Report, of_manifests: Report) -> tuple[FileVerdic
     ]
     covered = {verdict.file for verdict in kept}
     return (*kept, *(verdict for verdict in of_manifests.since.files if verdict.file not in covered))
+
+
+def _without_accepted_edits(of_manifests: Report, of_files: Report) -> list[ReportedFinding]:
+    """Return the second comparison's findings, except those of change checks on lines whose edit is accepted."""
+    # Without an SLO, the same edit gets another check's finding, which would need a second ignore comment.
+    accepted = {(finding.file, finding.place.line) for finding in of_files.newly_accepted}
+    codes = of_manifests.codes_visiting(*CHANGE_SUBJECTS)
+    return [
+        finding
+        for finding in of_manifests.findings
+        if finding.code not in codes or (finding.file, finding.place.line) not in accepted
+    ]
 
 
 def _union(of_files: Sequence[ReportedFinding], of_manifests: Sequence[ReportedFinding]) -> tuple[ReportedFinding, ...]:

@@ -19,6 +19,7 @@ if TYPE_CHECKING:
     from archlint.engine.findings.code_notes import CodeNote
     from archlint.engine.findings.results import FileVerdict, Report
     from archlint.engine.gate.context import GateContext, SnapshotInput
+    from archlint.engine.gate.revision_pair import RevisionPair
     from archlint.files.revision import Difference
 
 
@@ -66,6 +67,10 @@ def _with_change_checks(report: Report, new_findings: NewFindings) -> Report:
     """Return the head's report with the findings that need both reports, except those on code."""
     change = new_findings.change
     report = with_runs(report, hidden_risks(change))
+    if _may_drop_inputs(change):
+        from archlint.engine.gate.change_checks.dropped_inputs import dropped_inputs
+
+        report = with_runs(report, dropped_inputs(change))
     if any(edit.effect for edit in change.edits.declared):
         from archlint.engine.gate.change_checks.manifest_findings import ManifestFindings
 
@@ -83,6 +88,14 @@ def _with_change_checks(report: Report, new_findings: NewFindings) -> Report:
 
         report = with_runs(report, lost_publishers(change, change.joined))
     return report
+
+
+def _may_drop_inputs(change: RevisionPair) -> bool:
+    """Return whether the change edits a manifest, and is from a fork or has deployment files to lose."""
+    context = change.context
+    if not context.is_primary or (context.request.may_choose_inputs and not change.base.drafts):
+        return False
+    return context.request.stand_in is None and any(source.name in context.changed for source in change.base.sources)
 
 
 def _needs_code_review(context: GateContext[Difference], base_sources: Sequence[Source]) -> bool:

@@ -85,7 +85,7 @@ def notes_on_block(
     """Yield a note on the configured selectors that `--block` leaves out, and on blocking checks that don't run."""
     for setting in request.configurations.of_run().lists("block") if request.configurations else ():
         if left_out := [name for name in setting.texts if not _covers(request.block, name, registry)]:
-            message = f"`--block` leaves out {listed(left_out)}, which {setting.file.name} blocks"
+            message = f"`--block` overrides {setting.file.name}, which also blocks on {listed(left_out)}"
             yield Note(f"{message}; remove the option to use that list", kind=SETUP)
     manifests_by_checks: dict[tuple[str, ...], list[str]] = {}
     manifests = [source.name for source in sources if not source.is_other]

@@ -73,16 +73,25 @@ def test_an_added_manifest_hides_nothing_and_repeats_nothing(name, options, arch
     assert blocked(archlint, *options) == SINGLE
 
 
-@pytest.mark.parametrize("name", ["plain", "live"])
-def test_adding_a_manifest_passes_with_every_file_checked(name, archlint):
+@pytest.mark.parametrize("name", ["plain", "live", "live without an SLO", "live for other files"])
+def test_adding_a_manifest_passes_and_says_if_less_is_checked_later(name, archlint):
     write({"archlint.yaml": MANIFESTS[name], "k8s/web.yaml": objects(4)})
     code, report = gate_report(archlint, TRUSTED)
     assert (code, not_judged(report)) == (0, [])
-    assert bool(report["since"]["switched_off"]) == (name == "plain")
+    assert len(report["since"]["switched_off"]) == (name != "live")
 
 
-def test_an_ignore_in_a_deployment_file_counts_in_both_comparisons(archlint):
-    write({"archlint.yaml": LIVE, "k8s/web.yaml": objects(f"1{IGNORE}")})
+def test_the_risks_of_a_teams_first_manifest_need_a_review(archlint):
+    write({"archlint.yaml": manifest(1)})
+    result = archlint("gate", TRUSTED)
+    assert result.code == 0
+    assert "[LAW120]" in result.out
+    assert "Needs review" in result.out
+
+
+@pytest.mark.parametrize("name", ["live", "live without an SLO"])
+def test_an_ignore_in_a_deployment_file_counts_in_both_comparisons(name, archlint):
+    write({"archlint.yaml": MANIFESTS[name], "k8s/web.yaml": objects(f"1{IGNORE}")})
     code, report = gate_report(archlint, TRUSTED)
     assert code == 0
     assert len(report["since"]["accepted"]) == 1

@@ -37,6 +37,15 @@ def test_a_live_manifest_may_move_if_it_still_names_its_files(gate):
     assert gate() == []
 
 
+@pytest.mark.parametrize(("replicas", "expected"), [(1, ["CHG090"]), (3, [])])
+def test_an_edit_of_a_file_that_from_no_longer_reaches_does_not_pass(replicas, expected, gate):
+    live = LIVE.replace("auto", "{auto: k8s}")
+    commit({"archlint.yaml": live.replace(", slo: 99.9%", ""), "k8s/web.yaml": objects(3)})
+    moved = live.replace(", slo: 99.9%", "").replace("k8s", "copy")
+    write({"archlint.yaml": moved, "copy/web.yaml": objects(3), "k8s/web.yaml": objects(replicas)})
+    assert codes(gate("--allow-new-ignores")) == expected
+
+
 def test_a_new_path_in_others_hides_no_existing_manifest(gate):
     commit({"archlint.yaml": manifest(3), "pay/archlint.yaml": manifest(3, "pay")})
     write({"archlint.toml": 'others = ["pay"]', "pay/archlint.yaml": manifest(1, "pay")})

@@ -35,7 +35,7 @@ def _lost_parts(change: RevisionPair) -> Iterator[tuple[str, str, str, LostPart]
     for name, draft in change.head.drafts.items():
         coverage = change.coverage_diff(system_of(draft))
         for entry in {entry.path: entry for entry in coverage.lost}.values():
-            origin = _first_edit(change, _changed_file_in(entry.path, change.context.changed))
+            origin = first_edit(change, _changed_file_in(entry.path, change.context.changed))
             part = LostPart(origin, entry.path, entry.reason, entry.advice, entry.is_rejected, tuple(coverage.vanished))
             yield name, system_of(draft), entry.path, part
 
@@ -63,7 +63,7 @@ def _removed_facts(change: RevisionPair) -> list[tuple[str, str, str, LessStated
         messages = tuple(finding.message for finding in hidden if finding.system == system)
         is_broken = name in report.sources and system not in report.scope.systems
         if messages and not is_broken:
-            removed.append((name, system, name, LessStated(_first_edit(change, name), messages)))
+            removed.append((name, system, name, LessStated(first_edit(change, name), messages)))
     return removed
 
 
@@ -86,7 +86,7 @@ def _hidden_findings(change: RevisionPair, with_base_demands: RevisionSnapshot) 
     return sorted((finding for finding in hidden if finding.component not in deleted_orphans), key=by_urgency)
 
 
-def _first_edit(change: RevisionPair, name: str) -> Origin:
+def first_edit(change: RevisionPair, name: str) -> Origin:
     """Return the start of the first changed line of a file, or of line 1 if none has changed."""
     file = change.context.file(name)
     return line_origin(change, name, min((*file.replaced, *file.deleted.values()), default=1))

@@ -11,8 +11,6 @@ from archlint.engine.findings.results import FileVerdict, Report
 from archlint.engine.reporting.building import system_name_in
 from archlint.engine.request import Request
 from archlint.files.discovery import Source, shown_path
-from archlint.files.errors import UsageError
-from archlint.files.live_manifests import is_live
 from archlint.files.old_manifests import old_manifests
 from archlint.files.revision import Revision
 from archlint.files.tree import DISK
@@ -32,7 +30,7 @@ _MAX_NAMED_FILES = 3
 def gate_notes(context: GateContext[Revision], report: Report, policy: Sequence[str]) -> Iterator[str]:
     """Yield notes on a missing first commit, a changed configuration or technology, and manifests that are gone.
 
-    `policy` is the result of `changed_policy`. Raises UsageError if the change may not remove a manifest, and does.
+    `policy` is the result of `changed_policy`.
     """
     revision = context.revision
     request = context.request
@@ -44,11 +42,6 @@ def gate_notes(context: GateContext[Revision], report: Report, policy: Sequence[
     yield from _changed_technologies(revision, request)
     if request.stand_in is None:
         for manifest in vanished_manifests(context, report):
-            # The files of a live manifest are still compared.
-            if not request.may_choose_inputs and not is_live(manifest):
-                raise UsageError(
-                    f"this change removes {manifest.name} from the check, which needs `--allow-new-ignores`"
-                )
             yield f"{manifest.name} was checked at {revision.name} but is no longer checked"
 
 
