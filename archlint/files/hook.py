@@ -188,7 +188,8 @@ def _is_own_pull_request(environment: Mapping[str, str]) -> bool:
     if environment.get("SYSTEM_PULLREQUEST_TARGETBRANCH"):
         return environment.get("SYSTEM_PULLREQUEST_ISFORK", "").lower() == "false"
     source = _event_value(environment, "pull_request.head.repo.full_name")  # a deleted fork has no `repo`
-    return bool(source) and source == environment.get("GITHUB_REPOSITORY")
+    target = _event_value(environment, "pull_request.base.repo.full_name") or environment.get("GITHUB_REPOSITORY")
+    return bool(source) and source == target
 
 
 def _before_push_to_default_branch(environment: Mapping[str, str]) -> str | None:
