@@ -112,6 +112,7 @@ runs:
         export GIT_CONFIG_COUNT=$((count + 1))
 
         rm -f -- "$COMMENT" # of an earlier use of the action in this job
+        COMMAND=${COMMAND:-check} # an expression may give an empty input
         if [[ "$COMMAND" != check && "$COMMAND" != gate ]]; then
           echo "::error::command must be check or gate"
           exit 2

@@ -8,7 +8,7 @@ trap 'rm -rf "$copies"' EXIT
 unset GIT_DIR GIT_WORK_TREE GIT_INDEX_FILE
 export GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_NOSYSTEM=1
 
-# Arguments: the example, its file, the edit for sed, and the title.
+# Arguments: the example, its file, the edit for sed, the title, and any options for the gate.
 change() {
     cp -R "$examples/$1" "$copies/$1"
     cd "$copies/$1"
@@ -18,10 +18,11 @@ change() {
     git show "HEAD:$2" | sed "$3" > "$2"
     printf '\n%s A commit changes one line:\n\n' "$4"
     git --no-pager diff --unified=0 | grep '^[-+]'
-    printf '\n$ archlint gate HEAD\n'
+    shift 4
+    printf '\n$ archlint gate HEAD%s\n' "${1:+ $*}"
     code=0
-    "$archlint" gate HEAD --no-cache || code=$?
+    "$archlint" gate HEAD "$@" --no-cache || code=$?
     test "$code" -eq 1
 }
-change bookshop chart/values-production.yaml 's/minReplicas: 6/minReplicas: 1/' "Blocking a risky change."
+change bookshop chart/values-production.yaml 's/maxReplicas: 20/maxReplicas: 12/' "Blocking a risky change." --block CORE,LAW130
 change checkout pay.py '/Idempotency-Key/d' "Blocking code that no longer matches its manifest."

@@ -103,6 +103,8 @@ def test_the_workflows_are_valid() -> None:
 @pytest.mark.needs("sh")
 def test_without_a_source_a_recipe_fails_before_pip_starts(file: Path) -> None:
     text = file.read_text(encoding="utf-8")
+    for template in re.findall(r"file: (templates/gitlab-gate.yml)", text):
+        text += (ROOT / template).read_text(encoding="utf-8")
     if "!reference [.install-archlint, script]" in text:
         text += (ROOT / "templates/gitlab-install.yml").read_text(encoding="utf-8")
     installs = set(re.findall(r"(?:pip\"? install|- install_packages) (.*)", text))

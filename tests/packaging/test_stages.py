@@ -20,7 +20,10 @@ MANIFEST = "-shop/archlint.yaml"
 """pre-commit passes it to `archlint-files` without a `--` before it."""
 COMPOSE = "services: {checkout: {image: shop/checkout, deploy: {replicas: 20}}}\n"
 HARMLESS = SAFE + "    tier: important\n"
-ARGUMENTS = {"archlint-drift": [f"./{MANIFEST}", "--against", "compose", "compose.yaml"]}
+ARGUMENTS = {
+    "archlint-drift": [f"./{MANIFEST}", "--against", "compose", "compose.yaml"],
+    "archlint-gate": ["--block=ALL"],  # the overload in RISKY is no core risk
+}
 ALL_PASS = dict.fromkeys(ALL, "Passed")
 ALL_FAIL = dict.fromkeys(ALL, "Failed")
 
@@ -77,7 +80,7 @@ def test_a_commit(shop: Repository) -> None:
 
 def test_a_merge(shop: Repository) -> None:
     merged = shop.run("git", "merge", "--no-ff", "--no-edit", "harmful").stdout
-    assert outcomes(merged) == ALL_FAIL | {"archlint-changes": "Passed"}
+    assert outcomes(merged) == ALL_FAIL | {"archlint-changes": "Passed", "archlint-gate": "Passed"}
     assert "See `--format full`" in merged, "the gate points to what the other branch had before"
 
 
