@@ -127,9 +127,10 @@ def _with_defaults(request: Request, source: str | None, further: tuple[str, ...
     if source is not None:
         return with_sources(request, source, further, objective or _OBJECTIVE)
     if STANDARD_INPUT not in request.paths and not _base_manifests(request, in_run=not request.workspace):
-        above = _manifests_above(request)
+        elsewhere = _base_manifests(request, in_run=False)
+        above = _manifests_above(request.places, elsewhere)
         if not above:
-            return _without_base_manifest(request, further, objective or _OBJECTIVE)
+            return _without_base_manifest(request, further, objective or _OBJECTIVE, has_others=bool(elsewhere))
         request = replace(request, paths=(*request.places, *above))
     return with_sources(request, source, further, objective_for(objective, source))
 
@@ -146,18 +147,21 @@ def _base_manifests(request: Request, *, in_run: bool) -> list[str]:
     return [manifest.name for manifest in manifests]
 
 
-def _manifests_above(request: Request) -> list[str]:
-    """Return the base commit's manifests in the nearest folder that contains the run's paths and has any."""
+def _manifests_above(places: list[str], manifests: list[str]) -> list[str]:
+    """Return those of the manifests that are in the nearest folder which contains all the places."""
     from archlint.engine.findings.scope import includes_folder
 
-    folders = {name: os.path.dirname(os.path.abspath(name)) for name in _base_manifests(request, in_run=False)}
-    above = [folder for folder in folders.values() if all(includes_folder([folder], place) for place in request.places)]
+    folders = {name: os.path.dirname(os.path.abspath(name)) for name in manifests}
+    above = [folder for folder in folders.values() if all(includes_folder([folder], place) for place in places)]
     nearest = max(above, key=len, default=None)
     return [relative_path(name) for name, folder in folders.items() if folder == nearest]
 
 
-def _without_base_manifest(request: Request, further: tuple[str, ...], objective: str) -> Request:
-    """Return the request for the deployment files, together with any manifests that the change adds."""
+def _without_base_manifest(request: Request, further: tuple[str, ...], objective: str, *, has_others: bool) -> Request:
+    """Return the request for the deployment files, together with any manifests that the change adds.
+
+    `has_others` means that the base commit has manifests outside the run's paths.
+    """
     from archlint.engine.request import Imports
     from archlint.engine.teams.reading import own_manifests
     from archlint.files.live_manifests import is_live
@@ -168,10 +172,8 @@ def _without_base_manifest(request: Request, further: tuple[str, ...], objective
     of_manifests = with_environment(request) if any(map(is_live, manifests)) else request
     if manifests and not revision.commit:
         return of_manifests  # a first commit has nothing to switch off
-    folders = [path if os.path.isdir(path) else os.path.dirname(path) or os.curdir for path in request.paths]
-    if request.workspace:
-        folders = [relative_path(str(revision.repository.root))]
-    here = " here" if _base_manifests(request, in_run=False) else ""
+    folders = [relative_path(str(revision.repository.root))] if request.workspace else request.folders
+    here = " here" if has_others else ""
     note = f"{revision.revision} has no manifest{here}, so the gate reads deployment files, with an SLO of {objective}"
     of_files = replace(
         request,

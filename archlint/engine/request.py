@@ -144,6 +144,11 @@ class Request:
         return searched_paths(self.paths, self.stdin_filename)
 
     @property
+    def folders(self) -> list[str]:
+        """Return the `places`, with each file replaced by its folder."""
+        return [place if os.path.isdir(place) else os.path.dirname(place) or os.curdir for place in self.places]
+
+    @property
     def is_what_if(self) -> bool:
         """Return whether `--set` or `--scale-load` overrides manifest values."""
         return bool(self.overrides) or self.scale_load is not None

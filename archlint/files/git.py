@@ -258,7 +258,7 @@ class Repository:
 
     def default_branch_name(self) -> str | None:
         """Return a name such as `origin/main`, or a local branch if no remote has one. None if there is neither."""
-        remotes = os.fsdecode(self._git("remote").stdout).split()
+        remotes = self._remotes()
         if ref := self.default_branch(remotes[0] if len(remotes) == 1 else "origin"):
             # This also follows `origin/HEAD` to its branch.
             return os.fsdecode(self._git_output("rev-parse", "--abbrev-ref", ref)).strip()
@@ -284,8 +284,10 @@ class Repository:
         """Return the names that a revision has in the fetched remotes, such as `origin/main` for `main`."""
         if re.match(rf"{HEAD}\b", revision):  # `origin/HEAD~1` is not what `HEAD~1` means
             return []
-        remotes = os.fsdecode(self._git("remote").stdout).split()
-        return list(filter(self.has, (f"{remote}/{revision}" for remote in remotes)))
+        return list(filter(self.has, (f"{remote}/{revision}" for remote in self._remotes())))
+
+    def _remotes(self) -> list[str]:
+        return os.fsdecode(self._git("remote").stdout).split()
 
     def _how_to_get(self, revision: str) -> str:
         """Return what to do about a revision that the repository does not have."""

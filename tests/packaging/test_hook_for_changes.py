@@ -9,29 +9,15 @@ from pathlib import Path
 import pytest
 import yaml
 
+from tests.support.gate.one_service import IGNORE, objects
 from tests.support.gate.pipelines import github_pull_request, github_push
 from tests.support.packaging.pre_commit import ALL, RISKY, SAFE, Repository, new_repository, outcome
 
-DEPLOYMENT = """\
-apiVersion: apps/v1
-kind: Deployment
-metadata: {name: NAME}
-spec:
-  replicas: COUNT
-  template:
-    metadata: {labels: {app: NAME}}
-    spec: {containers: [{name: NAME, image: "shop/NAME:1"}]}
----
-apiVersion: v1
-kind: Service
-metadata: {name: NAME}
-spec: {type: LoadBalancer, selector: {app: NAME}, ports: [{port: 80}]}
-"""
 FILES = ["--from=auto", "--objective=99.9%"]
 
 
 def deployed(name: str, replicas: int) -> dict[str, str]:
-    return {f"{name}.yaml": DEPLOYMENT.replace("NAME", name).replace("COUNT", str(replicas))}
+    return {f"{name}.yaml": objects(replicas, name)}
 
 
 def web(replicas: int) -> dict[str, str]:
@@ -41,8 +27,6 @@ def web(replicas: int) -> dict[str, str]:
 def with_hook(folder: Path, git_template: Path, arguments: list[str], hook_id: str = "archlint-changes") -> Repository:
     shop = new_repository(folder / "shop", folder / "home", git_template)
     shop.environment["PATH"] = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
-    for name in ("CI", "GITHUB_BASE_REF", "CI_MERGE_REQUEST_DIFF_BASE_SHA", "CHANGE_TARGET"):
-        shop.environment.pop(name, None)
     hook = ALL[hook_id] | {"language": "system", "args": arguments}
     (shop.folder / ".pre-commit-config.yaml").write_text(
         yaml.safe_dump({"repos": [{"repo": "local", "hooks": [hook]}]})
@@ -151,7 +135,7 @@ def gated(tmp_path: Path, git_template: Path) -> Repository:
     return shop
 
 
-IGNORED = {"web.yaml": web(1)["web.yaml"].replace("replicas: 1", "replicas: 1  # archlint: ignore[LAW120] a demo")}
+IGNORED = {"web.yaml": objects(f"1{IGNORE}")}
 
 
 @pytest.mark.tier("ci")

@@ -10,6 +10,7 @@ from collections.abc import Hashable, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.lazy_rows import LazyRows
+from archlint.engine.gate.environments.merging import distinct
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.engine.suppression.marking import with_findings
 from archlint.files.discovery import is_manifest
@@ -45,10 +46,10 @@ def with_added_manifests(of_files: Report, of_manifests: Report) -> Report:
         locations={**of_files.locations, **of_manifests.locations},
         rules=tuple(rule for _, rule in sorted(rules.items())),
         inventory=of_files.inventory if has_files else of_manifests.inventory,
-        note_records=_distinct(of_files.note_records, of_manifests.note_records),
-        faults=_distinct(of_files.faults, of_manifests.faults),
-        gaps=_distinct(of_files.gaps, of_manifests.gaps),
-        source_error_records=_distinct(of_files.source_error_records, of_manifests.source_error_records),
+        note_records=distinct(of_files.note_records, of_manifests.note_records),
+        faults=distinct(of_files.faults, of_manifests.faults),
+        gaps=distinct(of_files.gaps, of_manifests.gaps),
+        source_error_records=distinct(of_files.source_error_records, of_manifests.source_error_records),
     )
     return with_findings(report, _union(of_files.findings, _without_accepted_edits(of_manifests, of_files)))
 
@@ -94,14 +95,14 @@ def _merged_since(of_files: Since, of_manifests: Since, verdicts: tuple[FileVerd
         accepted_worse=_union(of_files.accepted_worse, of_manifests.accepted_worse),
         no_longer_judged=of_files.no_longer_judged,
         edits=LazyRows(lambda: (*of_files.edits, *(edit for edit in of_manifests.edits if edit.is_stated))),
-        named_edits=_distinct(of_files.named_edits, of_manifests.named_edits),
+        named_edits=distinct(of_files.named_edits, of_manifests.named_edits),
         displaced=of_files.displaced,
         other_productions=of_files.other_productions,
         base_notes=of_files.base_notes | of_manifests.base_notes,
-        unread_deletions=_distinct(of_files.unread_deletions, of_manifests.unread_deletions),
-        switched_off=_distinct(of_files.switched_off, of_manifests.switched_off),
-        cautions=_distinct(of_files.cautions, of_manifests.cautions),
-        code_notes=_distinct(of_files.code_notes, of_manifests.code_notes),
+        unread_deletions=distinct(of_files.unread_deletions, of_manifests.unread_deletions),
+        switched_off=distinct(of_files.switched_off, of_manifests.switched_off),
+        cautions=distinct(of_files.cautions, of_manifests.cautions),
+        code_notes=distinct(of_files.code_notes, of_manifests.code_notes),
     )
 
 
@@ -164,7 +165,3 @@ def _worst_by_risk(findings: Iterable[ReportedFinding]) -> dict[Hashable, tuple[
         for risk in map(_risk, (finding, *finding.replaces)):
             weights[risk] = max(weight, weights.get(risk, weight))
     return weights
-
-
-def _distinct[T: Hashable](first: Iterable[T], second: Iterable[T]) -> tuple[T, ...]:
-    return tuple(dict.fromkeys((*first, *second)))

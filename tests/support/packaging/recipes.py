@@ -41,6 +41,7 @@ def gitlab_job(text: str) -> dict[str, Any]:
     for include in includes:  # the list grows by the nested ones
         included |= yaml.load((ROOT / (include.get("file") or include["local"])).read_text("utf-8"), GitLabLoader)
         includes += included.pop("include", [])
+    assert not jobs or all(name.startswith(".") for name in included)  # it adds no job beside the file's own
     (job,) = (job for name, job in (included | jobs).items() if not name.startswith("."))
     script = []
     for step in job["script"]:

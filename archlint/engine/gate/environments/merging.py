@@ -264,7 +264,7 @@ def _primary_only(primary: object, other: object) -> object:
     return primary
 
 
-def _distinct(primary: Sequence[Hashable], other: Sequence[Hashable]) -> tuple[Hashable, ...]:
+def distinct[T: Hashable](primary: Sequence[T], other: Sequence[T]) -> tuple[T, ...]:
     return tuple(dict.fromkeys((*primary, *other)))
 
 
@@ -291,7 +291,7 @@ MERGE_RULES: Mapping[str, Callable[[Any, Any], Any]] = {
     "documented": _union,
     "accepted_worse": _union,
     "no_longer_checked": _union_of_unchecked,
-    "cautions": _distinct,
+    "cautions": distinct,
     "edits": _merge_edits,
     # Flows and other teams' systems are only compared for the primary environment.
     "cut_off": _primary_only,

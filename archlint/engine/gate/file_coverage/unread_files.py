@@ -51,7 +51,7 @@ def unread_files(
         return manifest.name not in formerly_live and has_from_none(manifest)
 
     exclusion = TrackedExclusion(request.exclude)
-    folders = [place if os.path.isdir(place) else os.path.dirname(place) or os.curdir for place in request.places]
+    folders = request.folders
     if not revision.commit:
         return
     for path in revision.changed:

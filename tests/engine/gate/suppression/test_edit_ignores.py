@@ -121,8 +121,8 @@ def test_it_needs_allow_new_ignores(gate):
     scale_desk_down()
     findings = with_repeats(gate())
     assert codes(findings) == ["LAW024", "LAW120", "LAW130"]
-    (refusal,) = refusals(findings)
-    assert "can't suppress its own findings without `--allow-new-ignores`" in refusal
+    refusal = "by this change, but a change can't suppress its own findings without `--allow-new-ignores`"
+    assert refusals(findings) == {refusal}
 
 
 def test_it_refuses_the_data_loss_of_two_datastores(archlint, gate):
