@@ -76,19 +76,51 @@ def renewed_terms(value: Term, retry: Term | None, counters: Sequence[str], trac
 
 
 def is_id_of_new_row(term: Term, retry: Term | None, trace: CodeTrace) -> bool:
-    """Return whether a term is the ID that a database gives a row, which each attempt of the retry inserts."""
-    if term.kind != "member" or not any(is_named("row id", name) for name in (term.name, property_name(term.name))):
+    """Return whether a term is the ID that a database gives a row, which each attempt of the retry inserts.
+
+    Example: `order.id` after `order = Order.create(total=total)`.
+    """
+    if not _is_row_id(term):
         return False
-    row = next((part for part in term.receiver.chain() if part.name not in ("0", "returning")), term.receiver)
-    calls = (step.term for step in trace.steps if step.term is row or (row.kind == "new" and row in step.term.parts))
-    insert = next((call for call in calls if is_insert(call) and not has_word("alternative", call.name)), None)
-    if insert is None or not (retry is None or (retry in insert.scopes and retry in row.scopes)):
+    row = _row_of(term)
+    insert = _insert_of(row, trace)
+    if insert is None:
         return False
-    # The code may choose the ID, or make the insert idempotent.
-    given = (part for argument in (*insert.arguments, *row.arguments) for part in argument.walk(_literal_parts))
-    return not any(
-        is_named("row id", part.label) or has_part("key", part.label) for part in given if part.kind == "pair"
-    )
+    is_repeated = retry is None or (retry in insert.scopes and retry in row.scopes)
+    return is_repeated and not _sets_id_or_key(insert, row)
+
+
+def _is_row_id(term: Term) -> bool:
+    if term.kind != "member":
+        return False
+    return is_named("row id", term.name) or is_named("row id", property_name(term.name))
+
+
+def _row_of(row_id: Term) -> Term:
+    """Return what an ID is read from: the `insert(...)` of `insert(...).returning()[0].id`."""
+    for part in row_id.receiver.chain():
+        if part.name not in ("0", "returning"):
+            return part
+    return row_id.receiver
+
+
+def _insert_of(row: Term, trace: CodeTrace) -> Term | None:
+    """Return the call that inserts a row: the one that returns it, or one that is given the new object."""
+    for step in trace.steps:
+        call = step.term
+        handles_row = call is row or (row.kind == "new" and row in call.parts)
+        # `find_or_create` may return the row of an earlier attempt.
+        if handles_row and is_insert(call) and not has_word("alternative", call.name):
+            return call
+    return None
+
+
+def _sets_id_or_key(insert: Term, row: Term) -> bool:
+    """Return whether the code chooses the row's ID, or may make the insert idempotent: `create(id=request_id)`."""
+    arguments = (*insert.arguments, *row.arguments)
+    parts = (part for argument in arguments for part in argument.walk(_literal_parts))
+    labels = (part.label for part in parts if part.kind == "pair")
+    return any(is_named("row id", label) or has_part("key", label) for label in labels)
 
 
 def _literal_parts(term: Term) -> Sequence[Term]:
