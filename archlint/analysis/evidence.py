@@ -139,7 +139,7 @@ def _is_mentioned(component: Component, words: str) -> bool:
     technology = (getattr(component.spec, "technology", None) or "").partition("@")[0]
     if any(_spaced_words(name) in words for name in (component.name, technology) if name):
         return True
-    from archlint.knowledge.known_names import NAMES
+    from archlint.knowledge.generated.known_names import NAMES
 
     # Also match other names for the same technology.
     return technology in NAMES and any(NAMES.get(word) == NAMES[technology] for word in words.split())

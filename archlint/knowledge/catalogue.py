@@ -101,7 +101,7 @@ class Catalogue:
     @cached_property
     def setting_names(self) -> tuple[frozenset[str], tuple[str, ...]]:
         """Return the names of the settings of all technologies as they are compared, and the prefixes of variables."""
-        from archlint.knowledge.known_keys import SETTING_NAMES
+        from archlint.knowledge.generated.known_keys import SETTING_NAMES
 
         rows = list(SETTING_NAMES.values())
         if self._custom_folders:
@@ -237,7 +237,7 @@ class Catalogue:
     def _names(self) -> Names:
         """Return the table of all slugs and aliases, built-in and custom. Raises CatalogueError if aliases clash."""
         # Built-in names are in one table, so that looking up a name opens no other technology.
-        from archlint.knowledge.known_names import NAMES
+        from archlint.knowledge.generated.known_names import NAMES
 
         if not self._custom_folders:
             return NAMES
@@ -252,7 +252,7 @@ class Catalogue:
     @cached_property
     def _variants(self) -> Variants:
         """Return the table of the engines that each variant runs, built-in and custom."""
-        from archlint.knowledge.known_names import VARIANTS
+        from archlint.knowledge.generated.known_names import VARIANTS
 
         if not self._custom_folders:
             return VARIANTS
@@ -264,7 +264,7 @@ class Catalogue:
     @cached_property
     def _behaviours(self) -> Behaviours:
         """Return the table of behaviours. A custom file's statements replace the built-in ones for that behaviour."""
-        from archlint.knowledge.known_names import BEHAVIOURS
+        from archlint.knowledge.generated.known_names import BEHAVIOURS
 
         if not self._custom_folders:
             return BEHAVIOURS
@@ -343,7 +343,7 @@ class Catalogue:
         # This runs while a technology is read, so it must open none.
         from difflib import get_close_matches
 
-        from archlint.knowledge.known_names import NAMES
+        from archlint.knowledge.generated.known_names import NAMES
 
         alias_target = [NAMES[slug][0]] if slug in NAMES else []
         names = (*alias_target, *get_close_matches(slug, self.slugs(), n=2, cutoff=0.6))

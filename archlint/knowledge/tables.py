@@ -117,7 +117,7 @@ def _trimmed_row(*fields: Any) -> Row:
 
 
 def write_tables(folder: Path) -> None:
-    """Write the `known_*.py` modules and `compiled/`. Raises CatalogueError for an invalid file."""
+    """Write `generated/` and `compiled/` in the folder. Raises CatalogueError for an invalid file."""
     files = sorted((_KNOWLEDGE / "technologies").glob("*.yaml"))
     technologies = [build_technology(CatalogueFile(file).root(), file.stem)[0] for file in files]
     write_compiled(folder / "compiled", [*files, *BUILT_IN, _KNOWLEDGE / "failure_rates.yaml"])
@@ -125,13 +125,15 @@ def write_tables(folder: Path) -> None:
     names |= {name: row for technology in technologies for name, row in names_of(technology).items()}
     variants = {technology.slug: engines for technology in technologies if (engines := engines_of(technology))}
     behaviours = {technology.slug: rows for technology in technologies if (rows := behaviours_of(technology))}
+    generated = folder / "generated"
+    generated.mkdir(exist_ok=True)
     _write_module(
-        folder / "known_names.py",
+        generated / "known_names.py",
         _NAMES,
         {"NAMES: Names": names, "VARIANTS: Variants": variants, "BEHAVIOURS: Behaviours": behaviours},
     )
     _write_module(
-        folder / "known_signs.py",
+        generated / "known_signs.py",
         _SIGNS,
         {
             "KINDS: Mapping[str, str]": {technology.slug: technology.kinds[0] for technology in technologies},
@@ -156,10 +158,12 @@ def write_tables(folder: Path) -> None:
         },
     )
     _write_module(
-        folder / "known_settings.py", _SETTINGS, {"KEYS: Mapping[str, tuple[Any, ...]]": _keys_by_meaning(technologies)}
+        generated / "known_settings.py",
+        _SETTINGS,
+        {"KEYS: Mapping[str, tuple[Any, ...]]": _keys_by_meaning(technologies)},
     )
     keys = {technology.slug: row for technology in technologies if any(row := setting_names(technology))}
-    _write_module(folder / "known_keys.py", _KEYS, {"SETTING_NAMES: Mapping[str, tuple[str, str]]": keys})
+    _write_module(generated / "known_keys.py", _KEYS, {"SETTING_NAMES: Mapping[str, tuple[str, str]]": keys})
 
 
 def setting_names(technology: Technology) -> tuple[str, str]:

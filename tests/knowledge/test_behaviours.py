@@ -9,7 +9,7 @@ import pytest
 from archlint.knowledge.behaviours import BEHAVIOURS, BehaviourName, does
 from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.conditions import Setting
-from archlint.knowledge.known_names import BEHAVIOURS as KNOWN
+from archlint.knowledge.generated.known_names import BEHAVIOURS as KNOWN
 
 
 def test_each_behaviour_has_a_description():

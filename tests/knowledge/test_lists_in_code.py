@@ -11,7 +11,7 @@ import pytest
 
 from archlint.knowledge.behaviours import BEHAVIOURS
 from archlint.knowledge.catalogue import Catalogue
-from archlint.knowledge.known_names import NAMES
+from archlint.knowledge.generated.known_names import NAMES
 from archlint.knowledge.words import words_by_kind
 
 ROOT = Path(__file__).resolve().parents[2]

@@ -130,8 +130,9 @@ def test_each_carrier_of_defaults_has_its_models() -> None:
 def test_the_tables_are_what_the_technologies_say(tmp_path):
     (tmp_path / "compiled").mkdir()
     write_tables(tmp_path)
-    for name in ("known_names.py", "known_settings.py", "known_signs.py"):
-        assert (KNOWLEDGE / name).read_text("utf-8") == (tmp_path / name).read_text("utf-8"), "run `make schemas`"
+    for name in ("known_keys.py", "known_names.py", "known_settings.py", "known_signs.py"):
+        committed = (KNOWLEDGE / "generated" / name).read_text("utf-8")
+        assert committed == (tmp_path / "generated" / name).read_text("utf-8"), "run `make schemas`"
 
 
 @pytest.mark.parametrize("slug", SLUGS)

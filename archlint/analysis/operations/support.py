@@ -7,7 +7,7 @@ import re
 from functools import cache
 
 from archlint.knowledge.dates import date_of
-from archlint.knowledge.known_names import NAMES
+from archlint.knowledge.generated.known_names import NAMES
 from archlint.knowledge.parsing import rows_of
 from archlint.records import dataclass
 

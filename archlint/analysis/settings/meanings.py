@@ -38,8 +38,8 @@ def settings_for(meaning: Meaning, owner: Component, of: Component | None = None
 @cache
 def _keys_of_all(meaning: Meaning, *, with_names: bool) -> tuple[Key, ...]:
     """Return the keys with this meaning in all technologies, with or without their other names."""
+    from archlint.knowledge.generated.known_settings import KEYS
     from archlint.knowledge.keys import Key
-    from archlint.knowledge.known_settings import KEYS
 
     keys = tuple(Key(*row) for row in KEYS[meaning])
     return keys if with_names else tuple(key._replace(names=()) for key in keys)

@@ -8,8 +8,8 @@ from functools import cache
 from types import MappingProxyType
 
 from archlint.importers.drafting.draft import Section
-from archlint.knowledge.known_names import NAMES
-from archlint.knowledge.known_signs import IMAGES, KINDS, PORTS, RESOURCES, SCHEMES
+from archlint.knowledge.generated.known_names import NAMES
+from archlint.knowledge.generated.known_signs import IMAGES, KINDS, PORTS, RESOURCES, SCHEMES
 from archlint.knowledge.words import word_list, words_by_kind
 from archlint.name_words import words_of_name
 from archlint.records import dataclass

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from archlint.knowledge.catalogue import Catalogue
-from archlint.knowledge.known_names import NAMES
+from archlint.knowledge.generated.known_names import NAMES
 from archlint.testing import lint
 
 ONE_ZONE = "archlint: 1\nsystem: {{name: shop}}\ndatastores: {{carts: {{technology: {}, zones: [eu-a], size: 1GB}}}}\n"

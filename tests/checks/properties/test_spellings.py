@@ -8,7 +8,7 @@ from collections import defaultdict
 import pytest
 
 from archlint.knowledge.catalogue import Catalogue
-from archlint.knowledge.known_names import NAMES
+from archlint.knowledge.generated.known_names import NAMES
 from archlint.testing import lint
 
 CATALOGUE = Catalogue()

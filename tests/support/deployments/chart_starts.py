@@ -9,7 +9,7 @@ from typing import NamedTuple
 import yaml
 
 from archlint.importers.expanders.helm.chart_marks import charts_named
-from archlint.knowledge.known_signs import CHARTS
+from archlint.knowledge.generated.known_signs import CHARTS
 from archlint.knowledge.technology import ChartFacts
 
 VERSION = "99.0.0"

@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import COMPONENT
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.gate.deciding.retired_work import Retirement
 from archlint.engine.gate.matching.finding_keys import key_of
 from archlint.engine.running.runner import EVALUATION
 from archlint.plugin import Trait
@@ -16,6 +15,7 @@ from archlint.plugin import Trait
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
     from archlint.engine.gate.deciding.missing_values import MissingValues
+    from archlint.engine.gate.deciding.retired_work import Retirement
     from archlint.engine.gate.revision_pair import RevisionPair
 
 
@@ -26,7 +26,12 @@ class FixedFindings:
         self._change = change
         self._matching = change.matching
         self._causes = change.causes
-        self._retirement = cache(lambda system: Retirement(self._matching.pair(system), self._causes(system).fields))
+        self._retirement = cache(self._retirement_in)
+
+    def _retirement_in(self, system: str) -> Retirement:
+        from archlint.engine.gate.deciding.retired_work import Retirement  # only needed if a finding is gone
+
+        return Retirement(self._matching.pair(system), self._causes(system).fields)
 
     @cached_property
     def _weakened(self) -> set[tuple[str, str]]:

@@ -7,8 +7,8 @@ from collections.abc import Iterable, Iterator
 
 from archlint.engine.gate.diff.key_edits import steps_of, values_of
 from archlint.importers.selection.gaps import key_of_location
-from archlint.knowledge.known_names import NAMES
-from archlint.knowledge.known_signs import KINDS
+from archlint.knowledge.generated.known_names import NAMES
+from archlint.knowledge.generated.known_signs import KINDS
 from archlint.knowledge.words import word_set
 from archlint.name_words import words_of_name
 from archlint.production.value_edits import ValueEdit

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from archlint.importers.expanders.gitops.cluster import Cluster
 from archlint.importers.expanders.gitops.workspace import Workspace
 from archlint.importers.expanders.helm.releases import Release
-from archlint.knowledge.known_signs import CHARTS
+from archlint.knowledge.generated.known_signs import CHARTS
 from archlint.production.parts import UNKNOWN, Part
 
 FORM = "Ansible task"

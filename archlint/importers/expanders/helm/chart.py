@@ -18,7 +18,7 @@ from archlint.importers.reading.placeholders import has_placeholders
 from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.auxiliary_parts import is_auxiliary
-from archlint.knowledge.known_signs import CHARTS
+from archlint.knowledge.generated.known_signs import CHARTS
 from archlint.production.parts import Origin, Part, SourceError, SourceFile, SyntaxFault
 from archlint.records import dataclass
 

@@ -8,7 +8,7 @@ from functools import cache, reduce
 from archlint.importers.expanders.helm.values import stated
 from archlint.importers.reading.expanded import placed
 from archlint.knowledge.catalogue import Catalogue
-from archlint.knowledge.known_signs import CHARTS
+from archlint.knowledge.generated.known_signs import CHARTS
 from archlint.knowledge.technology import ChartFacts
 from archlint.production.charts import KNOWN_CHART
 from archlint.production.parts import Part

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from archlint.importers.expanders.helm.app_template import controllers_of
 from archlint.importers.expanders.helm.values import COUNTS, flag_of, is_off, stated
 from archlint.importers.reading.expanded import placed
-from archlint.knowledge.known_signs import CHARTS
+from archlint.knowledge.generated.known_signs import CHARTS
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Fields, Origin, Part
 
 _SCALERS = ("autoscaling", "hpa", "autoscale", "horizontalPodAutoscaler")

@@ -12,7 +12,7 @@ from archlint.importers.expanders.helm.elsewhere import pod_template, services, 
 from archlint.importers.expanders.helm.release import Release
 from archlint.importers.expanders.helm.values import COUNTS, flag_of, is_off, layered, stated
 from archlint.importers.reading.expanded import placed
-from archlint.knowledge.known_signs import CHARTS
+from archlint.knowledge.generated.known_signs import CHARTS
 from archlint.knowledge.technology import ChartFacts, ChartLayout
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Part
 

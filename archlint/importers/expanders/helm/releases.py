@@ -25,7 +25,7 @@ from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.links import LINK_ADVICE
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.auxiliary_parts import is_auxiliary
-from archlint.knowledge.known_signs import CHARTS
+from archlint.knowledge.generated.known_signs import CHARTS
 from archlint.production.charts import FORMER_NAMES, RELEASE, RenderedChart
 from archlint.production.identity import Address
 from archlint.production.inputs import HELM, Inputs

@@ -6,7 +6,7 @@ import pytest
 
 from archlint.cli.main import main
 from archlint.knowledge.catalogue import Catalogue
-from archlint.knowledge.known_signs import CHARTS
+from archlint.knowledge.generated.known_signs import CHARTS
 from archlint.production.parts import UNKNOWN
 from tests.support.deployments.helm_charts import CHART, WEB, Rendered, place, write
 

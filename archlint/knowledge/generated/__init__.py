@@ -1,0 +1,1 @@
+"""Lookup tables that `make schemas` generates from `technologies/`, with `tables.py`. Don't edit them."""
