@@ -137,26 +137,49 @@ def to_files(texts: Mapping[str, str | bytes]) -> None:
                         stream.write(content)
                 else:
                     temporary_files[path] = _write_temporary_file(os.path.realpath(path), content)
-        for path in list(temporary_files):
+        for path, draft in list(temporary_files.items()):
+            target = os.path.realpath(path)
             with _write_errors_as_usage(path):
-                _replace_file(temporary_files[path], os.path.realpath(path))
-            del temporary_files[path]
+                # Only root can give a file away. For other users, only a write into the old file keeps its owner.
+                if _has_other_owner(target, draft) and os.access(target, os.W_OK):
+                    del temporary_files[path]  # if the copy fails, the draft may be the only complete text
+                    _move_into_file(draft, path)
+                else:
+                    os.replace(draft, target)
+                    del temporary_files[path]
     finally:
         for temporary_file in temporary_files.values():
             with suppress(OSError):
                 os.unlink(temporary_file)
 
 
-def _replace_file(draft: str, target: str) -> None:
-    """Put the draft in place of the target, which keeps its owner and its group."""
-    if _has_other_owner(target, draft) and os.access(target, os.W_OK):
-        import shutil
+def _move_into_file(draft: str, path: str) -> None:
+    """Copy the draft into an existing file, and delete it. If the copy doesn't finish, keep the draft and name it."""
+    kept_draft = f"The file may be incomplete. Its new content is saved in {draft}"
+    try:
+        with open(draft, "rb") as stream:
+            _overwrite(path, stream.read())
+    except OSError as error:
+        raise UsageError(f"cannot write {path}: {error.strerror}. {kept_draft}") from error
+    except KeyboardInterrupt:
+        show_notes([f"writing {path} was interrupted. {kept_draft}"])
+        raise
+    os.unlink(draft)
 
-        # Only root can give a file away. For other users, only a write into the old file keeps its owner.
-        shutil.copyfile(draft, target)
-        os.unlink(draft)
-    else:
-        os.replace(draft, target)
+
+def _overwrite(path: str, content: bytes) -> None:
+    """Replace a file's content in place. It grows first, so on most file systems a full disk leaves it unchanged."""
+    old_size = os.path.getsize(path)
+    try:
+        with open(path, "ab") as stream:
+            stream.write(content[old_size:])
+    except BaseException:
+        os.truncate(path, old_size)
+        raise
+    with open(os.open(path, os.O_WRONLY), "wb") as stream:  # a descriptor, because `open` would empty the file
+        stream.write(content)
+        stream.truncate()
+        os.fsync(stream.fileno())  # a network file system may only report a full disk here
 
 
 def _has_other_owner(target: str, draft: str) -> bool:
@@ -211,7 +234,7 @@ def _write_temporary_file(target: str, content: bytes) -> str:
         with open(descriptor, "wb") as stream:
             stream.write(content)
         if _has_other_owner(target, temporary_file):
-            with suppress(OSError):  # `_replace_file` falls back to copying
+            with suppress(OSError):  # `to_files` falls back to copying
                 os.chown(temporary_file, os.stat(target).st_uid, os.stat(target).st_gid)
         with suppress(FileNotFoundError):
             os.chmod(temporary_file, _MODES_OF_DELETED.get(target) or stat.S_IMODE(os.stat(target).st_mode))

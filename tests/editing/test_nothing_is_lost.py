@@ -1,13 +1,16 @@
 """`check --fix` loses no comment, value, ignore or meaning of an anchor, and never picks between two readings."""
 
+import errno
 import os
 import random
 import re
 from itertools import count
+from unittest.mock import Mock
 
 import pytest
 import yaml
 
+from archlint.cli import output
 from archlint.cli.main import main
 from archlint.editing.edits import Edit
 from archlint.editing.reading_back import loses_nothing
@@ -255,6 +258,60 @@ def test_the_owner_and_the_permissions_stay(manifest, monkeypatch, may_give_away
     assert (status.st_uid, status.st_gid, status.st_mode & 0o777) == (1500, 1501, 0o660)
     assert manifest.read_text() == service("replicas: 3")
     assert os.listdir() == ["archlint.yaml"]
+
+
+@pytest.fixture
+def other_owner(monkeypatch):
+    """Makes each file look like another user's, so it is overwritten in place."""
+    monkeypatch.setattr(output, "_has_other_owner", lambda target, draft: True)
+
+
+@pytest.mark.needs("permissions")
+@pytest.mark.parametrize("new", ["", "short", "old text", "a text that is longer"])
+def test_a_file_with_another_owner_is_overwritten_in_place(manifest, other_owner, new):
+    manifest.write_text("OLD TEXT")
+    inode = manifest.stat().st_ino
+    output.to_file("archlint.yaml", new)
+    assert (manifest.read_text(), manifest.stat().st_ino) == (new, inode)
+    assert os.listdir() == ["archlint.yaml"]
+
+
+@pytest.mark.needs("permissions", "signals")
+def test_a_manifest_that_cannot_grow_stays_whole_and_its_draft_is_named(manifest, other_owner, monkeypatch, capsys):
+    import resource
+
+    old = service("replcas: 3", "startp: 30s")
+    manifest.write_text(old)
+    limits = resource.getrlimit(resource.RLIMIT_FSIZE)
+    overwrite = output._overwrite
+
+    def overwrite_with_room_for_one_byte(path, content):
+        resource.setrlimit(resource.RLIMIT_FSIZE, (len(old) + 1, limits[1]))
+        try:
+            overwrite(path, content)
+        finally:
+            resource.setrlimit(resource.RLIMIT_FSIZE, limits)
+
+    monkeypatch.setattr(output, "_overwrite", overwrite_with_room_for_one_byte)
+    assert main(["check", "--fix"]) == 2
+    (draft,) = manifest.parent.glob(".archlint-*.tmp")
+    assert manifest.read_text() == old
+    assert draft.read_text() == service("replicas: 3", "startup: 30s")
+    assert draft.name in capsys.readouterr().err
+
+
+@pytest.mark.needs("permissions")
+@pytest.mark.parametrize(("failure", "exit_code"), [(OSError(errno.ENOSPC, "Disk full"), 2), (KeyboardInterrupt, 130)])
+def test_a_copy_that_does_not_finish_keeps_only_its_draft(
+    manifest, other_owner, capsys, monkeypatch, failure, exit_code
+):
+    (later := manifest.with_name("z.archlint.yaml")).write_text(text := manifest.read_text().replace("shop", "blog"))
+    monkeypatch.setattr(os, "fsync", Mock(side_effect=failure))
+    assert main(["check", "--fix"]) == exit_code
+    (draft,) = manifest.parent.glob(".archlint-*.tmp")
+    assert draft.read_text() == service("replicas: 3")
+    assert draft.name in capsys.readouterr().err
+    assert later.read_text() == text
 
 
 @pytest.mark.parametrize(
