@@ -1,4 +1,23 @@
-"""Output formats. Each is rendered from a `Report` alone, and imported on demand."""
+"""Output formats for findings, analysis results, diagrams and pages.
+
+For findings, start at `render` and `FORMATS` below. Each format is rendered from a `Report` alone, and imported on
+demand.
+
+- `findings/` has one module per format, and the parts that formats share. With `--new-since`, `gate_text.py` and
+  `gate_comment.py` replace its `text.py` and `markdown.py`.
+- `analysis/` renders the results of analysis commands as text and JSON, and writes OpenSLO and Prometheus rule files.
+- `diagram/` lays out system diagrams and draws them as SVG. It also writes Mermaid and Graphviz.
+- `html/` renders a review of systems as a single page that works offline.
+- `pages/` renders reference pages and listings, such as those of `explain` and `catalog`, and the output of `runbook`
+  and `obligations`.
+
+The modules at the top:
+
+- `verdict.py` decides whether a run passed, and why. `footer.py` writes the end of a report.
+- `inventory.py` describes what was and wasn't read, and `accepted_risks.py` writes the register of `--show-accepted`.
+- `style.py` has colours and escapes, and `links.py` links findings to a team's own copy of the manual.
+- `comment_heading.py` has a Markdown report's heading, for the code that writes it and the code that recognises it.
+"""
 
 from __future__ import annotations
 
