@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 
 from archlint.source_code.readers.matching import overlap_of
 from archlint.source_code.syntax.codebase import Codebase
-from archlint.source_code.syntax.modules import CodeDefinition
+from archlint.source_code.syntax.modules import CodeDefinition, ParsedModule
 
 _SIMILAR = 0.45
 _START = re.compile(r"""[\w.]+(?:\(["'][^,]*)?""")
@@ -36,30 +36,70 @@ def users_of(definition: CodeDefinition, codebase: Codebase, paths: Iterable[str
 
 def counterpart(old: CodeDefinition, before: Codebase, after: Codebase, paths: Iterable[str]) -> CodeDefinition | None:
     """Return the definition with the same name in `after`, or else the most similar new one in these files."""
-
-    def similarity(new: CodeDefinition) -> float:
-        return overlap_of(old.words, new.words) + _SIMILAR * (bool(old.name) and new.name == old.name)
-
     module = after.module(old.module.path)
-    namesakes = [new for new in module.by_name.get(old.name, ()) if new.owner == old.owner] if module else []
-    if unchanged := [new for new in namesakes if new.text == old.text]:
-        twins = [other for other in old.module.by_name[old.name] if other.owner == old.owner and other.text == old.text]
-        if len(unchanged) >= len(twins) and (old.is_function or not old.name or len(namesakes) == len(unchanged)):
-            return unchanged[twins.index(old)]
+    namesakes = _namesakes_in(module, old) if module else []
+    if unchanged := _unchanged_namesake(old, namesakes):
+        return unchanged
     if namesakes and old.name:
-        return max(namesakes, key=similarity) if old.is_function else namesakes[-1]
-    added = [new for path in (old.module.path, *sorted(paths)) for new in _added_definitions(path, before, after)]
+        return _edited_namesake(old, namesakes)
+    added: list[CodeDefinition] = []
+    for path in (old.module.path, *sorted(paths)):
+        added += _added_definitions(path, before, after)
+    return _most_similar(old, added)
+
+
+def _namesakes_in(module: ParsedModule, definition: CodeDefinition) -> list[CodeDefinition]:
+    """Return a file's definitions with the same name and class. All statements share the empty name."""
+    return [found for found in module.by_name.get(definition.name, ()) if found.owner == definition.owner]
+
+
+def _unchanged_namesake(old: CodeDefinition, namesakes: Sequence[CodeDefinition]) -> CodeDefinition | None:
+    """Return the namesake with the same text, or None if there is none or it may not stand for `old`."""
+    unchanged = [new for new in namesakes if new.text == old.text]
+    if not unchanged:
+        return None
+    is_variable = bool(old.name) and not old.is_function
+    if is_variable and len(unchanged) < len(namesakes):
+        return None  # another assignment may override it, as in `TIMEOUT = 5` and then `TIMEOUT = 60`
+
+    # Identical definitions are paired by their order, which only works if none of them is gone.
+    twins = [other for other in _namesakes_in(old.module, old) if other.text == old.text]
+    if len(unchanged) < len(twins):
+        return None
+    return unchanged[twins.index(old)]
+
+
+def _edited_namesake(old: CodeDefinition, namesakes: Sequence[CodeDefinition]) -> CodeDefinition:
+    """Return the most similar overload of a function, or the last assignment of a variable."""
+    if old.is_function:
+        return max(namesakes, key=lambda new: _similarity(old, new))
+    return namesakes[-1]
+
+
+def _most_similar(old: CodeDefinition, added: Sequence[CodeDefinition]) -> CodeDefinition | None:
+    """Return the added definition that is most like `old`, or None if none is similar enough."""
 
     def similarity_with_helpers(new: CodeDefinition) -> float:
-        helpers = (other.words for other in added if other.name in new.words and other.is_function)
-        return max(similarity(new), overlap_of(old.words, new.words.union(*helpers)))
+        # A part of the old code may have moved into new helpers.
+        helper_words = (other.words for other in added if other.name in new.words and other.is_function)
+        return max(_similarity(old, new), overlap_of(old.words, new.words.union(*helper_words)))
 
     fitting = [new for new in added if similarity_with_helpers(new) >= _SIMILAR or _is_renamed_or_edited(old, new)]
     return max(fitting, key=similarity_with_helpers, default=None)
 
 
+def _similarity(old: CodeDefinition, new: CodeDefinition) -> float:
+    """Return the overlap of two definitions' words, with a bonus that makes the same name similar enough."""
+    overlap = overlap_of(old.words, new.words)
+    has_same_name = bool(old.name) and new.name == old.name
+    return overlap + _SIMILAR if has_same_name else overlap
+
+
 def _is_renamed_or_edited(old: CodeDefinition, new: CodeDefinition) -> bool:
-    """Return whether two short definitions have the same value, or two statements start in the same way."""
+    """Return whether two short definitions have the same value, or two statements start in the same way.
+
+    Examples: `WAIT = 5` and `TIMEOUT = 5`, or `app.post("/pay", pay)` and `app.post("/pay", auth, charge)`.
+    """
     if old.name:
         return old.text.replace(old.name, new.name, 1) == new.text
     return _START.findall(old.text)[:1] == _START.findall(new.text)[:1]

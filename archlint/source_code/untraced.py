@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 
 from archlint.records import replace
 from archlint.source_code.entries import counterpart
@@ -18,24 +19,63 @@ from archlint.source_code.vocabulary import has_word, plain
 def with_untraced_edits(
     outcome: EditOutcome, reading: CodeReading, head: CodeTrace, difference: CodeDifference
 ) -> EditOutcome:
+    """Return the outcome, or a doubt if an edit outside the head's trace may provide or override the value."""
     untraced = [edited for edited in difference.added if edited not in head.followed]
     gaining = [edited for edited in untraced if _gains_signs(edited, reading, difference)]
-    related = [edited for edited in gaining if _is_related(edited, head)]
     is_lost = outcome.standing is Standing.BROKEN and outcome.place is None
-    if is_lost and (related or any(map(_is_shared, gaining)) or _may_be_applied_indirectly(reading, head)):
+    if is_lost and _may_have_moved(reading, gaining, head):
         return replace(outcome, standing=Standing.UNKNOWN, happening=Happening.UNRESOLVED)
-    # A method or setting that the value depends on, whose class isn't known.
+
+    overrides = _edited_unresolved_members(reading, untraced, difference)
+    overrides += _edits_around_class_setting(reading, gaining, head)
+    return _with_overrides(outcome, overrides, reading, head)
+
+
+def _may_have_moved(reading: CodeReading, gaining: Sequence[CodeDefinition], head: CodeTrace) -> bool:
+    """Return whether a lost value may now be in one of the `gaining` definitions, or be applied indirectly."""
+    if any(_is_related(edited, head) or _is_shared(edited) for edited in gaining):
+        return True
+    return _may_be_applied_indirectly(reading, head)
+
+
+def _edited_unresolved_members(
+    reading: CodeReading, untraced: Sequence[CodeDefinition], difference: CodeDifference
+) -> list[CodeDefinition]:
+    """Return each edited method or setting that the value may depend on, through an object whose class isn't known.
+
+    Example: the method `key_for` of any class, if the key is `builder.key_for(order)` and `builder` is a parameter.
+    """
     unresolved = {term.name for term in reading.terms if term in reading.trace.unresolved}
-    members = (edited for edited in untraced if edited.owner and (edited.is_function or edited.name.isupper()))
-    overrides = [
-        edited for edited in members if edited.name in unresolved and not _differs_only_in_logging(edited, difference)
-    ]
-    if not reading.is_sent and reading.trace.entry.owner:
-        overrides += related
-    if outcome.standing is Standing.HOLDS and overrides:
+    members = (edited for edited in untraced if _is_method_or_class_constant(edited))
+    namesakes = (edited for edited in members if edited.name in unresolved)
+    return [edited for edited in namesakes if not _differs_only_in_logging(edited, difference)]
+
+
+def _is_method_or_class_constant(definition: CodeDefinition) -> bool:
+    if not definition.owner:
+        return False
+    return definition.is_function or definition.name.isupper()
+
+
+def _edits_around_class_setting(
+    reading: CodeReading, gaining: Sequence[CodeDefinition], head: CodeTrace
+) -> list[CodeDefinition]:
+    """Return the `gaining` definitions that may override a setting of a class, which only a framework reads."""
+    if reading.is_sent or not reading.trace.entry.owner:
+        return []
+    return [edited for edited in gaining if _is_related(edited, head)]
+
+
+def _with_overrides(
+    outcome: EditOutcome, overrides: Sequence[CodeDefinition], reading: CodeReading, head: CodeTrace
+) -> EditOutcome:
+    """Return the outcome, or a doubt if it holds but one of the `overrides` or a changed import may affect it."""
+    if outcome.standing is not Standing.HOLDS:
+        return outcome
+    if overrides:
         lines = [(overrides[0].module.path, line) for line in overrides[0].lines]
         return replace(outcome, standing=Standing.UNKNOWN, happening=Happening.OVERRIDDEN, lines=lines)
-    if outcome.standing is Standing.HOLDS and _imports_another_helper(reading, head):
+    if _imports_another_helper(reading, head):
         return replace(outcome, standing=Standing.UNKNOWN, happening=Happening.OVERRIDDEN)
     return outcome
 
@@ -48,7 +88,10 @@ def _differs_only_in_logging(edited: CodeDefinition, difference: CodeDifference)
 
 
 def _imports_another_helper(reading: CodeReading, head: CodeTrace) -> bool:
-    """Return whether an unknown function that the value depends on now comes from another module."""
+    """Return whether an unknown function that the value depends on now comes from another module.
+
+    Example: `from keys import key_for` becomes `from tokens import key_for`.
+    """
 
     def source_of(name: str, trace: CodeTrace) -> str:
         imported = trace.entry.module.imports.get(name)
@@ -76,7 +119,10 @@ def _is_related(edited: CodeDefinition, trace: CodeTrace) -> bool:
 
 
 def _is_shared(edited: CodeDefinition) -> bool:
-    """Return whether a definition may set up a client for other code."""
+    """Return whether a definition may set up a client for other code.
+
+    Examples: `client = Client(timeout=5)` at the top of a file, a constructor, or a function `retry_middleware`.
+    """
     return not edited.is_function or edited.is_constructor or has_word("middleware", edited.full_name)
 
 

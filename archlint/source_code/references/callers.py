@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterator, Sequence
+from collections.abc import Container, Hashable, Iterator, Sequence
 from functools import cached_property
 
 from archlint.source_code.entries import counterpart
@@ -83,20 +83,19 @@ class _Calls:
 
     @cached_property
     def _needed_names(self) -> set[str]:
-        """Return the variables that the value may be computed from."""
-        cited = self._cited
-        names = [node for node in cited.nodes if node.kind == "name"]
-        leaves = [node for node in names if node.line in cited.lines] or names  # a line of a query has no variable
-        spreads = [node for node in cited.nodes if node.kind == "spread"]
-        nodes = [*cited.settings, *spreads] if cited.settings else leaves
-        return {node.name for node in sources_of(nodes, cited.home.node) if node.kind == "name"}
+        """Return the variables that the value may be computed from.
+
+        Example: `wait` and `seconds` for `post(url, timeout=wait)` after `wait = seconds * 2`.
+        """
+        sources = sources_of(_value_nodes(self._cited), self._cited.home.node)
+        return {node.name for node in sources if node.kind == "name"}
 
     def _calls_in(self, caller: CodeDefinition) -> list[SyntaxNode]:
+        """Return the calls in a definition that may mean the cited function, by their names and arguments."""
         home = self._cited.home
         namesakes = (node for node in caller.node.walk() if node.kind == "call" and node.name == home.name)
         calls = [call for call in namesakes if self._cited.may_mean(call, home, caller.module)]
-        takes_any = any(parameter.kind in ("spread", "collection") for parameter in self._parameters)
-        return [call for call in calls if takes_any or len(_positional(call)) <= len(self._parameters)]
+        return _fitting_calls(calls, self._parameters)
 
     def _needed_arguments(self, call: SyntaxNode) -> list[SyntaxNode]:
         """Return the arguments of a call that the value may be computed from."""
@@ -115,19 +114,67 @@ class _Calls:
         return frozenset(node.name for node in sources if node.kind != "name" or node.name not in variables) - {""}
 
 
+def _value_nodes(cited: CitedCode) -> list[SyntaxNode]:
+    """Return the nodes of the cited statements that may hold the value.
+
+    Example: `wait` and `**options` in `post(url, timeout=wait, **options)`. Without a setting, any variable counts.
+    """
+    if cited.settings:
+        spreads = [node for node in cited.nodes if node.kind == "spread"]
+        return [*cited.settings, *spreads]
+    names = [node for node in cited.nodes if node.kind == "name"]
+    on_cited_lines = [node for node in names if node.line in cited.lines]
+    return on_cited_lines or names  # a line of a query has no variable
+
+
+def _fitting_calls(calls: list[SyntaxNode], parameters: Sequence[SyntaxNode]) -> list[SyntaxNode]:
+    """Return the calls without too many positional arguments: `pay(a)` but not `pay(a, b)` for `def pay(order)`."""
+    takes_any = any(parameter.kind in ("spread", "collection") for parameter in parameters)
+    if takes_any:
+        return calls
+    return [call for call in calls if len(_positional(call)) <= len(parameters)]
+
+
 def _tests_of(calls: Sequence[SyntaxNode], caller: CodeDefinition) -> set[Hashable]:
-    """Return the operators and exits of each branch on the result of these calls."""
+    """Return the operators and exits of each branch on the result of these calls.
 
-    def has_call(node: SyntaxNode) -> bool:
-        return any(part in calls for part in node.walk())
-
-    results = {name for node in caller.node.walk() for name in assigned_names(node) if has_call(node)}
+    Example: `if not claim(key): return`, or `if not is_new: return` after `is_new = claim(key)`.
+    """
+    results = _result_variables(calls, caller)
     tests: set[Hashable] = set()
-    for test, *arms in (node.children for node in caller.node.walk() if node.kind == "if"):
-        if has_call(test) or any(node.kind == "name" and node.name in results for node in test.walk()):
-            operators = tuple(node.name for node in test.walk() if node.kind == "operation")
-            tests.add((operators, *(tuple(exits_of(arm)) for arm in arms)))
+    for node in caller.node.walk():
+        if node.kind != "if":
+            continue
+        condition = node.children[0]
+        if _contains_call(condition, calls) or _reads_variable(condition, results):
+            tests.add(_operators_and_exits(node))
     return tests
+
+
+def _result_variables(calls: Sequence[SyntaxNode], caller: CodeDefinition) -> set[str]:
+    """Return the variables whose assignments contain one of these calls."""
+    results: set[str] = set()
+    for node in caller.node.walk():
+        names = assigned_names(node)
+        if names and _contains_call(node, calls):
+            results.update(names)
+    return results
+
+
+def _contains_call(node: SyntaxNode, calls: Sequence[SyntaxNode]) -> bool:
+    return any(part in calls for part in node.walk())
+
+
+def _reads_variable(node: SyntaxNode, variables: Container[str]) -> bool:
+    return any(part.kind == "name" and part.name in variables for part in node.walk())
+
+
+def _operators_and_exits(branch: SyntaxNode) -> Hashable:
+    """Return the operators in the condition of an `if`, and how each of its arms leaves."""
+    condition, *arms = branch.children
+    operators = tuple(node.name for node in condition.walk() if node.kind == "operation")
+    exits = [tuple(exits_of(arm)) for arm in arms]
+    return (operators, *exits)
 
 
 def _calculations_with(calls: Sequence[SyntaxNode], caller: CodeDefinition) -> set[Hashable]:
@@ -141,6 +188,7 @@ def _positional(call: SyntaxNode) -> list[SyntaxNode]:
 
 
 def _is_no_key(argument: SyntaxNode) -> bool:
+    """Return whether an argument is null or differs on each call, such as `None`, `uuid4()` or `Date.now()`."""
     calls = [(node.name, node.children[0].name) for node in argument.walk() if node.kind == "call"]
     is_generated = any(is_named("random", *call) or is_named("clock", *call) for call in calls)
     return is_generated or (argument.kind, argument.name) == ("constant", "null")

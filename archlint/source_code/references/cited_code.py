@@ -61,23 +61,52 @@ class CitedCode:
     def settings(self) -> list[SyntaxNode]:
         """Return the values that the cited lines set under a typical name, as `timeout=wait` does."""
         cited = [node for node in self.nodes if node.line in self.lines]
-        pairs = (node for node in cited if node.kind == "pair" and any(map(self.has_sign, node.children[0].walk())))
-        setters = (node for node in cited if node.kind == "call" and self.has_sign(node))
-        return [value for node in (*pairs, *setters) for value in node.children[1:]]
+        pairs = filter(self._is_typical_pair, cited)
+        setters = filter(self._is_typical_setter, cited)
+        values: list[SyntaxNode] = []
+        for node in (*pairs, *setters):
+            values += node.children[1:]
+        return values
+
+    def _is_typical_pair(self, node: SyntaxNode) -> bool:
+        """Return whether a node is a named argument or an entry whose key has a sign: `timeout=wait`."""
+        return node.kind == "pair" and any(map(self.has_sign, node.children[0].walk()))
+
+    def _is_typical_setter(self, node: SyntaxNode) -> bool:
+        """Return whether a node is a call whose name has a sign: `client.setTimeout(wait)`."""
+        return node.kind == "call" and self.has_sign(node)
 
     @cached_property
     def providers(self) -> list[SyntaxNode]:
-        """Return the calls and constants that compute the value, or answer the cited check."""
-        tests = self.tests
-        results = [node.children[1] for node in self.nodes if assigned_names(node) and node.line in self.lines]
-        # A check such as `if known.is_paid` depends on what loaded `known`.
-        tested = [node for test in tests for node in test.walk() if node.kind == "name"]
-        nodes = self.settings if self.settings and not tests else [*tests, *tested, *results]
-        sources = sources_of(nodes, self.home.node, has_records=False)
+        """Return the calls and constants that compute the value, or answer the cited check.
+
+        Example: `backoff(BASE)` and `BASE` for `post(url, timeout=wait)` after `wait = backoff(BASE)`.
+        """
+        sources = sources_of(self._values_and_tests(), self.home.node, has_records=False)
         calls = [node for node in sources if node.kind == "call" and not is_named("same value", node.name)]
-        names = (node for node in sources if node.kind in ("name", "member"))
-        constants = [node for node in names if node.name.isupper() or node.name in self.home.module.imports]
-        return [*calls, *constants, *filter(self.has_sign, self.calls)]
+        constants = filter(self._is_constant_or_import, sources)
+        setters = filter(self.has_sign, self.calls)
+        return [*calls, *constants, *setters]
+
+    def _values_and_tests(self) -> list[SyntaxNode]:
+        """Return the settings, or else the cited conditions, their variables and what the cited lines assign."""
+        tests = self.tests
+        if self.settings and not tests:
+            return self.settings
+        # A check such as `if known.is_paid` depends on what loaded `known`.
+        tested: list[SyntaxNode] = []
+        for test in tests:
+            tested += (node for node in test.walk() if node.kind == "name")
+        return [*tests, *tested, *self._assigned_values()]
+
+    def _assigned_values(self) -> list[SyntaxNode]:
+        """Return what the cited lines assign to variables: `find(key)` in `known = find(key)`."""
+        return [node.children[1] for node in self.nodes if assigned_names(node) and node.line in self.lines]
+
+    def _is_constant_or_import(self, node: SyntaxNode) -> bool:
+        if node.kind not in ("name", "member"):
+            return False
+        return node.name.isupper() or node.name in self.home.module.imports
 
     def has_sign(self, node: SyntaxNode) -> bool:
         return any(sign in plain(node.name) for sign in self._signs)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Hashable, Iterator
+from collections.abc import Container, Hashable, Iterator, Sequence
 
 from archlint.source_code.references.cited_code import ChangedReference, CitedCode, root_of
 from archlint.source_code.syntax.modules import CodeDefinition
@@ -36,19 +36,49 @@ def _count_throws(definition: CodeDefinition) -> int:
 
 
 def edited_markers(cited: CitedCode) -> Iterator[ChangedReference]:
-    """Yield the cited function or a helper if it sets a field that the check tests, and may stop doing so."""
+    """Yield the cited function or a helper if it sets a field that the check tests, and may stop doing so.
+
+    Example: an edit deletes `order.state = "paid"`, and the cited check is `if order.state == "paid"`.
+    """
+    functions = _edited_home_and_helpers(cited)
+    if not functions or cited.key is None:
+        return
+    for field in _tested_fields(cited):
+        yield from _edited_writers(field, functions, cited)
+
+
+def _edited_home_and_helpers(cited: CitedCode) -> list[CodeDefinition]:
+    """Return the base's edited functions that are the cited one, or that it may call."""
     home = cited.home
-    difference = cited.difference
-    near = [old for old in difference.removed if old.is_function and (old is home or _may_use(home, old))]
-    for field in _tested_fields(cited) if near and cited.key is not None else ():
-        before = sum(_count_writes(field, old) for old in difference.removed)
-        after = sum(_count_writes(field, new) for new in difference.added)
-        for old in (function for function in near if _count_writes(field, function)):
-            new = cited.successor(old)
-            if after < before and (new is None or _count_writes(field, new) < _count_writes(field, old)):
-                yield ChangedReference(None, (new or old).place)
-            elif new and old is not home and not has_same_statements(old.node, new.node):
-                yield ChangedReference(old, new.place)
+    functions = (old for old in cited.difference.removed if old.is_function)
+    return [old for old in functions if old is home or _may_use(home, old)]
+
+
+def _edited_writers(field: str, functions: Sequence[CodeDefinition], cited: CitedCode) -> Iterator[ChangedReference]:
+    """Yield each of these functions that loses a write of a field, and each helper that writes it and is edited."""
+    # If the total doesn't fall, a write may only have moved to another function.
+    is_write_lost = _total_writes(field, cited.difference.removed) > _total_writes(field, cited.difference.added)
+    for old in functions:
+        if not _count_writes(field, old):
+            continue
+        new = cited.successor(old)
+        if is_write_lost and _writes_less_often(field, old, new):
+            yield ChangedReference(None, (new or old).place)
+        elif new and _is_edited_helper(old, new, cited.home):
+            yield ChangedReference(old, new.place)
+
+
+def _total_writes(field: str, definitions: Sequence[CodeDefinition]) -> int:
+    return sum(_count_writes(field, definition) for definition in definitions)
+
+
+def _writes_less_often(field: str, old: CodeDefinition, new: CodeDefinition | None) -> bool:
+    return new is None or _count_writes(field, new) < _count_writes(field, old)
+
+
+def _is_edited_helper(old: CodeDefinition, new: CodeDefinition, home: CodeDefinition) -> bool:
+    """Return whether a function other than the cited one changes in more than its logging."""
+    return old is not home and not has_same_statements(old.node, new.node)
 
 
 def _may_use(user: CodeDefinition, function: CodeDefinition) -> bool:
@@ -63,15 +93,31 @@ def _may_use(user: CodeDefinition, function: CodeDefinition) -> bool:
 
 def _tested_fields(cited: CitedCode) -> list[str]:
     """Return the fields and texts in a cited test, such as `state` and `paid` in `order.state == "paid"`."""
-    nodes = [node for test in cited.tests for node in test.walk()]
+    nodes: list[SyntaxNode] = []
+    for test in cited.tests:
+        nodes += test.walk()
+    names = (property_name(node.name) for node in _fields_and_texts(nodes))
+    return list(dict.fromkeys(name for name in names if name))
+
+
+def _fields_and_texts(nodes: Sequence[SyntaxNode]) -> list[SyntaxNode]:
+    """Return the getters, and then the members and texts. Of `self.order.state`, only the last member counts."""
+    getters = filter(_is_getter, nodes)
+    members_and_texts = [node for node in nodes if node.kind in ("member", "text")]
     owners = [node.children[0] for node in nodes if node.kind == "member"]
-    getters = (node for node in nodes if node.kind == "call" and len(node.children) == 1)
-    fields = (*getters, *(node for node in nodes if node.kind in ("member", "text")))
-    return list(dict.fromkeys(filter(None, (property_name(node.name) for node in fields if node not in owners))))
+    return [node for node in (*getters, *members_and_texts) if node not in owners]
+
+
+def _is_getter(node: SyntaxNode) -> bool:
+    """Return whether a node is a call without arguments, such as `order.getState()`."""
+    return node.kind == "call" and len(node.children) == 1
 
 
 def _count_writes(field: str, definition: CodeDefinition) -> int:
-    """Return how often a definition assigns a field, or has it as the name of an option."""
+    """Return how often a definition assigns a field, or has it as the name of an option.
+
+    Examples for `state`: `order.state = "paid"` and `order.update(state="paid")`.
+    """
     if definition.is_rejected or all(property_name(word) != field for word in definition.words):
         return 0
 
@@ -128,7 +174,10 @@ def _has_key(statement: SyntaxNode, keys: Container[Hashable]) -> bool:
 
 
 def _may_change_key(statement: SyntaxNode, keys: Container[Hashable]) -> bool:
-    """Return whether a new statement assigns the key, calls an object behind it, or deletes something by it."""
+    """Return whether a new statement assigns the key, calls an object behind it, or deletes something by it.
+
+    Examples: `key = other`, `cache.delete(key)`, or `order.reload()` after `order = load()` and `key = f(order)`.
+    """
     for node in own_nodes(statement):
         if node.kind in ("assign", "call") and shape_of(node.children[0]) in keys:
             return node.kind == "assign" or node is statement

@@ -57,25 +57,60 @@ class TreeReader:
         """Return the mention if the code gives the name a value or arguments, or else None."""
         parent = name.parent or name
         role = self._role(parent)
-        parts = self._parts(parent)
-        later = [part for part in parts if part.start_byte >= name.end_byte]
-        if role in (*_ASSIGNMENTS, "pair") and later:
+        later = self._parts_after(name, parent)
+        if role in (*_ASSIGNMENTS, "pair") and later:  # `size = 5` or `size: 5`
             return self._assigned(start, parent)
-        if self._role(name) == "shorthand":
+        if self._role(name) == "shorthand":  # JavaScript's `{ size }`
             return Mention(start, Form.KEY, self._lower(name).children[1:], name.byte_range)
-        if role == "group" and (field_of(parent, "value") or any(child.type == "=" for child in parent.children)):
-            return self._listed(start, Form.ASSIGNED, later[-1:])  # a parameter's default, or a member of an enum
+        if self._has_default(parent):
+            return self._listed(start, Form.ASSIGNED, later[-1:])
         if role in ("call", "new", "decorator"):
-            call = self._lower(parent)
-            span = (later[0].start_byte, parent.end_byte) if later else (name.end_byte, name.end_byte)
-            return Mention(start, Form.CALLED, call.children[1:], span) if call.name == word else None
-        if role == "function" and "implicit-return" in self._tree.grammar.traits and name == field_of(parent, "name"):
-            statements = self._parts(field_of(parent, "body"))
-            return None if statements[1:] else self._listed(start, Form.ASSIGNED, statements)
+            return self._called(start, name, parent, word)
+        if self._names_implicit_result(name, parent):
+            return self._returned(start, parent)
+        if self._may_be_key(name, parent, word):
+            return self._listed(start, Form.FOLLOWED, later)
+        return None
+
+    def _parts_after(self, name: Node, parent: Node) -> list[Node]:
+        return [part for part in self._parts(parent) if part.start_byte >= name.end_byte]
+
+    def _has_default(self, raw: Node) -> bool:
+        """Return whether a node is a parameter with a default, or an enum's member with a value: `size = 5`."""
+        if self._role(raw) != "group":
+            return False
+        return bool(field_of(raw, "value")) or any(child.type == "=" for child in raw.children)
+
+    def _called(self, start: int, name: Node, raw: Node, word: str) -> Mention | None:
+        """Return the mention for `size(5)`, `new Size(5)` or `@Size(5)`, or None if the name isn't the callee."""
+        call = self._lower(raw)
+        if call.name != word:
+            return None
+        later = self._parts_after(name, raw)
+        span = (later[0].start_byte, raw.end_byte) if later else (name.end_byte, name.end_byte)
+        return Mention(start, Form.CALLED, call.children[1:], span)
+
+    def _names_implicit_result(self, name: Node, parent: Node) -> bool:
+        """Return whether it is the name of a function that returns its last statement: Ruby's `def size; 5; end`."""
+        if self._role(parent) != "function" or "implicit-return" not in self._tree.grammar.traits:
+            return False
+        return name == field_of(parent, "name")
+
+    def _returned(self, start: int, function: Node) -> Mention | None:
+        """Return the mention for a function whose only statement is its value, or else None."""
+        statements = self._parts(field_of(function, "body"))
+        if len(statements) > 1:
+            return None
+        return self._listed(start, Form.ASSIGNED, statements)
+
+    def _may_be_key(self, name: Node, parent: Node, word: str) -> bool:
+        """Return whether a name may be the key of the values after it: `put("size", 5)` or `(SIZE, 5)`."""
         # A variable or a parameter before a comma is no key, but a text or a constant may be one.
         is_key = word.isupper() or text_of(name).startswith(("'", '"', ":"))
-        is_entry = role in ("group", "list", "initializer") or (role == "collection" and len(parts) == 2)
-        return self._listed(start, Form.FOLLOWED, later) if is_key and is_entry else None
+        role = self._role(parent)
+        is_two_items = role == "collection" and len(self._parts(parent)) == 2
+        is_entry = role in ("group", "list", "initializer") or is_two_items
+        return is_key and is_entry
 
     def _listed(self, start: int, form: Form, values: Sequence[Node]) -> Mention | None:
         if not values:

@@ -56,25 +56,35 @@ class Codebase:
         assert module is not None
         if own := _in_own_file(use, module):
             return own
-        imported = None if use.qualifier else module.imports.get(use.name)
-        name = imported.name if imported else use.name
-        word = name.rstrip("?!")
-        if visible is None:
-            paths = list(self._imported_paths(use, module))
-        else:
-            paths = [path for path in sorted(visible) if path != use.path and word in self.read(path)]
-        for path in paths:
-            other = self.module(path) if path != use.path and word in self.read(path) else None
-            definitions = other.by_name.get(name, []) if other else []
-            if definitions and (visible is None or path in self._imported_paths(use, module)):
-                fitting = [found for found in definitions if use.qualifier or not found.owner or not _is_global(module)]
-                return [found for found in fitting if found.owner == use.qualifier] or fitting
-            bases = module.bases.get(use.owner, []) if use.qualifier in ("", "self") else []
-            if not use.qualifier and "class-files" in module.grammar.traits:
-                bases = [*bases, ""]  # what is outside any class needs no import
-            if members := [found for found in definitions if found.owner in bases or _is_on_instance(use, found)]:
+        name = _defined_name(use, module)
+        for path in self._paths_to_search(use, name, module, visible):
+            definitions = self._definitions_in_other_file(path, name, use)
+            if not definitions:
+                continue
+            is_imported = visible is None or path in self._imported_paths(use, module)
+            if is_imported:
+                return _in_imported_file(use, module, definitions)
+            if members := _reachable_without_import(use, module, definitions):
                 return members
         return ()
+
+    def _paths_to_search(
+        self, use: NameUse, name: str, module: ParsedModule, visible: frozenset[str] | None
+    ) -> list[str]:
+        """Return the other `visible` files that contain the name, or else the files that it may be imported from."""
+        if visible is None:
+            return list(self._imported_paths(use, module))
+        return [path for path in sorted(visible) if self._is_other_file_with(path, name, use)]
+
+    def _definitions_in_other_file(self, path: str, name: str, use: NameUse) -> list[CodeDefinition]:
+        if not self._is_other_file_with(path, name, use):
+            return []  # this spares parsing it
+        other = self.module(path)
+        return other.by_name.get(name, []) if other else []
+
+    def _is_other_file_with(self, path: str, name: str, use: NameUse) -> bool:
+        """Return whether a file contains the name in its text, and isn't the file of the use."""
+        return path != use.path and name.rstrip("?!") in self.read(path)
 
     def _imported_paths(self, use: NameUse, module: ParsedModule) -> Iterator[str]:
         """Yield the files that the name may come from."""
@@ -143,17 +153,74 @@ def _is_global(module: ParsedModule) -> bool:
 
 
 def _in_own_file(use: NameUse, module: ParsedModule) -> list[CodeDefinition]:
+    """Return the definitions that `store.save`, `self.save` or a bare `save` may mean in the file that uses it."""
     definitions = module.by_name.get(use.name, [])
-    if use.qualifier not in ("", "self"):
-        return [found for found in definitions if _is_on_instance(use, found)]
-    members = [found for found in definitions if found.owner and found.owner == use.owner]
+    if use.qualifier == "self":
+        return _on_self(use, module, definitions)
     if use.qualifier:
-        # Outside a class, `this` is the exported object.
-        return members or [found for found in definitions if found.owner in module.bases.get(use.owner, [use.owner])]
+        return [found for found in definitions if _is_on_instance(use, found)]
+    return _without_receiver(use, module, definitions)
+
+
+def _on_self(use: NameUse, module: ParsedModule, definitions: list[CodeDefinition]) -> list[CodeDefinition]:
+    """Return the definitions that `self.save` may mean: those of its own class, or else the inherited ones."""
+    if members := _members_of(use.owner, definitions):
+        return members
+    # Outside a class, `this` is the exported object.
+    owners = module.bases.get(use.owner, [use.owner])
+    return [found for found in definitions if found.owner in owners]
+
+
+def _without_receiver(use: NameUse, module: ParsedModule, definitions: list[CodeDefinition]) -> list[CodeDefinition]:
+    """Return the definitions that a bare `save` may mean. In Java, C# and Ruby, its own class comes first."""
+    members = _members_of(use.owner, definitions)
     if not _is_global(module):
         return members or definitions
+    if top_level := _outside_classes(definitions):
+        return top_level
     # The body of a Python class sees its own constants.
-    return [found for found in definitions if not found.owner] or [found for found in members if found.name.isupper()]
+    return [found for found in members if found.name.isupper()]
+
+
+def _members_of(owner: str, definitions: list[CodeDefinition]) -> list[CodeDefinition]:
+    """Return the definitions in the class `owner`, or none if that is empty."""
+    if not owner:
+        return []
+    return [found for found in definitions if found.owner == owner]
+
+
+def _outside_classes(definitions: list[CodeDefinition]) -> list[CodeDefinition]:
+    return [found for found in definitions if not found.owner]
+
+
+def _defined_name(use: NameUse, module: ParsedModule) -> str:
+    """Return the name behind an import's alias: `charge` for `pay` after `from billing import charge as pay`."""
+    if use.qualifier or use.name not in module.imports:
+        return use.name
+    return module.imports[use.name].name
+
+
+def _in_imported_file(use: NameUse, module: ParsedModule, definitions: list[CodeDefinition]) -> list[CodeDefinition]:
+    """Return the definitions of an imported file that a use may mean. `Billing.charge` prefers those in `Billing`."""
+    if not use.qualifier and _is_global(module):
+        return _outside_classes(definitions)
+    in_named_class = [found for found in definitions if found.owner == use.qualifier]
+    return in_named_class or definitions
+
+
+def _reachable_without_import(
+    use: NameUse, module: ParsedModule, definitions: list[CodeDefinition]
+) -> list[CodeDefinition]:
+    """Return the definitions that a use may mean although their file isn't imported.
+
+    Examples: an inherited `self.save`, or the `save` of the class `OrderStore` for `store.save`.
+    """
+    owners: list[str] = []
+    if use.qualifier in ("", "self"):
+        owners += module.bases.get(use.owner, [])
+    if not use.qualifier and "class-files" in module.grammar.traits:
+        owners.append("")  # what is outside any class needs no import
+    return [found for found in definitions if found.owner in owners or _is_on_instance(use, found)]
 
 
 def _is_on_instance(use: NameUse, definition: CodeDefinition) -> bool:
