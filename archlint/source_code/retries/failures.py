@@ -143,7 +143,10 @@ def succeeds(step: Step, trace: CodeTrace) -> Condition:
 
 
 def is_error_of(call: Term, value: Term, trace: CodeTrace) -> bool:
-    """Return whether a value is the error that a call returns."""
+    """Return whether a value is the error that a call returns.
+
+    Example: `err` after `resp, err := client.Do(req)`.
+    """
     if not returns_errors(trace) or call is NOTHING:
         return False
     return (value.receiver is call and value.name == "1") or (value is call and is_error(value, trace))
@@ -160,30 +163,75 @@ def known_after(failure: AttemptFailure, trace: CodeTrace) -> Condition:
 
 
 def _verdict(test: Term, failure: AttemptFailure, trace: CodeTrace) -> bool | None:
-    """Return the result of a test for this error, or None if it may be either."""
+    """Return the result of a test for this error, or None if it may be either.
+
+    Example: `response.status_code == 429` is false after a server error.
+    """
     if is_error_of(failure.call, test, trace):
         return True
-    if is_named("not production", test.name) and has_word("environment", test.receiver.name):
+    if _is_only_true_outside_production(test):
         return False
+    terms = _tested_terms(test, failure)
+    if not _is_about_outcome(test, terms, failure, trace):
+        return None
+    if any(has_word("rate limit", term.name) for term in terms):
+        return None if "429" in failure.names else False
+    return _verdict_of_comparison(test, failure, trace)
+
+
+def _is_only_true_outside_production(test: Term) -> bool:
+    """Return whether a test is like `Rails.env.development?`."""
+    return is_named("not production", test.name) and has_word("environment", test.receiver.name)
+
+
+def _tested_terms(test: Term, failure: AttemptFailure) -> list[Term]:
+    """Return the terms in a test, without what goes into the failed call, or into the item of a loop or callback."""
 
     def parts_of(term: Term) -> Sequence[Term]:
         return () if term is failure.call or term.kind == "item" else term.parts
 
-    terms = list(test.walk(parts_of))
-    if test.kind == "raises" or test.name == "<" or not any(_is_outcome(term, failure, trace) for term in terms):
+    return list(test.walk(parts_of))
+
+
+def _is_about_outcome(test: Term, terms: Sequence[Term], failure: AttemptFailure, trace: CodeTrace) -> bool:
+    """Return whether a test with these terms examines the error or the response, other than by a range or a `try`."""
+    if test.kind == "raises" or test.name == "<":
+        return False
+    return any(_is_outcome(term, failure, trace) for term in terms)
+
+
+def _verdict_of_comparison(test: Term, failure: AttemptFailure, trace: CodeTrace) -> bool | None:
+    """Return whether the error has a class or a code that a test names, or None if it may be either."""
+    names = _compared_names(test, failure, trace)
+    if not names:
         return None
-    if any(has_word("rate limit", term.name) for term in terms):
-        return None if "429" in failure.names else False
-    is_comparison = test.name == "==" or is_named("tests an error", test.name)
-    named = {term.name for part in test.parts for term in _constants_in(part, failure, trace)} if is_comparison else ()
-    if not named:
-        return None
-    has_class = any(name.endswith(("Error", "Exception")) for name in named)
-    if not {plain(name).removeprefix("status") for name in named}.isdisjoint(map(plain, failure.names)):
+    if _may_match(names, failure):
         # An error has only one of its possible codes, but all of its classes.
-        return True if any(re.search("[a-zI](?:Error|Exception)$", name) for name in named) else None
-    searches_message = test.name != "==" and not has_class and any(has_word("transient", name) for name in named)
-    return None if searches_message else False
+        has_class = any(re.search("[a-zI](?:Error|Exception)$", name) for name in names)
+        return True if has_class else None
+    return None if _searches_message(test, names) else False
+
+
+def _compared_names(test: Term, failure: AttemptFailure, trace: CodeTrace) -> set[str]:
+    """Return the classes, codes and texts that a test compares with: `Timeout` in `isinstance(error, Timeout)`."""
+    is_comparison = test.name == "==" or is_named("tests an error", test.name)
+    if not is_comparison:
+        return set()
+    return {term.name for operand in test.parts for term in _constants_in(operand, failure, trace)}
+
+
+def _may_match(names: set[str], failure: AttemptFailure) -> bool:
+    """Return whether one of the names is among the error's classes and codes."""
+    plain_names = {plain(name).removeprefix("status") for name in names}
+    return not plain_names.isdisjoint(map(plain, failure.names))
+
+
+def _searches_message(test: Term, names: set[str]) -> bool:
+    """Return whether a test searches a message for a transient error: `error.message.includes("timeout")`."""
+    has_class = any(name.endswith(("Error", "Exception")) for name in names)
+    if test.name == "==" or has_class:
+        return False
+    return any(has_word("transient", name) for name in names)
 
 
 def _is_outcome(term: Term, failure: AttemptFailure, trace: CodeTrace) -> bool:

@@ -137,7 +137,10 @@ def payment_method(call: Term, provider: PaymentProvider, code: ApplicationCode)
 
 
 def payment_at(url: str) -> tuple[PaymentProvider, PaymentMethod] | None:
-    """Return the payment that a plain POST to this URL makes, or None."""
+    """Return the payment that a plain POST to this URL makes, or None.
+
+    Example: `https://api.stripe.com/v1/charges`.
+    """
     for provider in retry_facts().providers:
         for payment in provider.payments:
             if url.endswith(f"//{provider.host}/v1/{payment.resource}s"):
@@ -163,25 +166,58 @@ def moves_money(write: Step, payment: PaymentMethod, trace: CodeTrace) -> bool:
 
 
 def refunds_everything(write: Step, provider: PaymentProvider, payment: PaymentMethod, trace: CodeTrace) -> bool | None:
-    """Return whether a refund's amount is that of the charge itself, or None if it is our own record's copy of it."""
+    """Return whether a refund's amount is that of the charge itself, or None if it is our own record's copy of it.
+
+    Example: `stripe.Refund.create(charge=charge.id, amount=charge.amount)` refunds everything.
+    """
     if payment.only_with != "amount":
         return False
-    amounts = _values_named("amount", write, trace) or write.term.arguments[payment.position :][:1]
-    amount = amounts[0] if len(amounts) == 1 else NOTHING
-    if amount.kind == "operation" and is_one_of(amount.parts[-1].name, provider.lookups):
-        amount = amount.parts[0]  # less what is already refunded
-    if amount.kind != "member" or not is_one_of(amount.name, provider.full_amounts):
+    amount = _amount_of(write, provider, payment, trace)
+    is_full_amount = amount.kind == "member" and is_one_of(amount.name, provider.full_amounts)
+    if not is_full_amount:
         return False
     charge = amount.receiver
-    references = [passed.value for passed in values_reaching(write, trace) if not is_free_data(passed)]
-    fields = [value for value in references if value.kind == "member" and value.receiver.identity == charge.identity]
+    if _refers_to(charge, write, trace):
+        return True
+    return None if _is_named_like_payment(charge, trace) else False
+
+
+def _amount_of(refund: Step, provider: PaymentProvider, payment: PaymentMethod, trace: CodeTrace) -> Term:
+    """Return a refund's amount before earlier refunds are subtracted, or NOTHING if it has none or several."""
+    amounts = _values_named("amount", refund, trace) or refund.term.arguments[payment.position :][:1]
+    if len(amounts) != 1:
+        return NOTHING
+    amount = amounts[0]
+    if amount.kind == "operation" and is_one_of(amount.parts[-1].name, provider.lookups):
+        return amount.parts[0]  # `charge.amount - charge.amount_refunded`
+    return amount
+
+
+def _refers_to(charge: Term, refund: Step, trace: CodeTrace) -> bool:
+    """Return whether a refund gets `charge.id`, or the ID by which the charge was looked up."""
+    references = [passed.value for passed in values_reaching(refund, trace) if not is_free_data(passed)]
+    lookup_ids = _lookup_ids(charge)
+    return any(_is_id_of(charge, value) or value.spelling in lookup_ids for value in references)
+
+
+def _is_id_of(charge: Term, value: Term) -> bool:
+    is_field = value.kind == "member" and value.receiver.identity == charge.identity
+    return is_field and property_name(value.name) == "id"
+
+
+def _lookup_ids(charge: Term) -> set[int]:
+    """Return the spellings of the IDs by which a charge is fetched from the provider: `Charge.retrieve(charge_id)`."""
     lookups = [call for call in charge.chain() if is_one_of(call.name, ["retrieve", "get", "find"]) and call.arguments]
     is_from_provider = any(has_word("payment record", call.receiver.name) for call in lookups)
-    ids = {call.arguments[0].spelling for call in lookups if is_from_provider}
-    if any(property_name(field.name) == "id" for field in fields) or any(value.spelling in ids for value in references):
-        return True
-    names = [charge.name, *(name for name, _ in trace.variables.get(charge, ()))]
-    return None if any(has_word("payment record", name) for name in names) else False
+    if not is_from_provider:
+        return set()
+    return {call.arguments[0].spelling for call in lookups}
+
+
+def _is_named_like_payment(record: Term, trace: CodeTrace) -> bool:
+    """Return whether a record, or a variable that holds it, has a name such as `payment` or `charge`."""
+    variables = [name for name, _ in trace.variables.get(record, ())]
+    return any(has_word("payment record", name) for name in (record.name, *variables))
 
 
 def _values_named(name: str, write: Step, trace: CodeTrace) -> list[Term]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
+from archlint.records import NamedTuple
 from archlint.source_code.readers.markers import is_claim
 from archlint.source_code.retries.attempts import AttemptTracer
 from archlint.source_code.retries.failures import is_error_of
@@ -58,6 +59,31 @@ def asks_provider(write: TracedWrite, rule: RetryRule, tracer: AttemptTracer) ->
     return any(is_one_of(term.name, provider.lookups) and is_answer(term) for test in tests for term in test.walk())
 
 
+class _Membership(NamedTuple):
+    """A test of whether `subject` is one of the `values`."""
+
+    subject: Term
+    values: tuple[Term, ...]
+
+
+def _membership_in_list(test: Term) -> _Membership | None:
+    """Return what a test such as `status.in?([:paid, :sent])` compares, or None for another test."""
+    if test.name == "in?" and test.arguments:
+        return _Membership(test.receiver, test.arguments[0].parts or test.arguments)
+    if test.name not in ("contains", "has") or not is_named("collection", test.receiver.name):
+        return None
+    items = test.receiver.arguments  # `frozenset({...})`, `Set.of(...)`
+    if not items:
+        return None
+    values = items[0].parts if items[0].kind == "collection" else items
+    return _Membership(test.parts[-1], values)
+
+
+def _is_key_lookup(test: Term) -> bool:
+    """Return whether a test is like `seen[key]` or `seen.contains(key)`."""
+    return test.kind == "index" or (test.name == "contains" and len(test.parts) == 2)
+
+
 class NextAttempt:
     """Evaluates the guards of a write with the values that a failed attempt has saved."""
 
@@ -108,26 +134,29 @@ class NextAttempt:
             yield Answer.UNKNOWN
 
     def _answer(self, test: Term) -> Answer:
+        """Return the result of a test in the next attempt."""
         if test.kind == "raises":
             return self._raises(test)
-        if any(is_error_of(term, test, self._trace) for term in test.chain()) or has_word("error", test.name):
-            # An error that is returned, as in Go.
-            inserts = self._inserts_among([step for step in self._earlier if step.term in test.walk()])
-            return Answer.YES if inserts and self._handles_duplicates() else Answer.SAME
-        if test.name == "==" and len(test.parts) == 2:
-            subject, value = sorted(test.parts, key=lambda part: constant_of(part) is not None)
-            return self._is_among(subject, (value,))
-        if "1" in self._trace.compared_with.get(test, ()) and has_word("state", test.name):  # 1 isn't just true
-            return self._is_among(test, (Term("number", "1"),))
-        if test.name == "in?" and test.arguments:
-            return self._is_among(test.receiver, test.arguments[0].parts or test.arguments)
-        if test.name in ("contains", "has") and is_named("collection", test.receiver.name) and test.receiver.arguments:
-            items = test.receiver.arguments  # `frozenset({...})`, `Set.of(...)`
-            return self._is_among(test.parts[-1], items[0].parts if items[0].kind == "collection" else items)
-        if test.kind == "index" or (test.name == "contains" and len(test.parts) == 2):
+        if self._is_returned_error(test):
+            return self._returns_error(test)
+        membership = self._membership_of(test)
+        if membership is not None:
+            return self._is_among(membership.subject, membership.values)
+        if _is_key_lookup(test):
             has_key = self._state.has(test.receiver, is_set(key_field(test.parts[1])))
             return first_change([has_key, self._state.may_affect(test)])
         return self._is_true(test)
+
+    def _membership_of(self, test: Term) -> _Membership | None:
+        """Return what a test such as `order.status == "paid"` compares, or None for another test."""
+        if test.name == "==" and len(test.parts) == 2:
+            # A constant may be on either side.
+            subject, value = sorted(test.parts, key=lambda part: constant_of(part) is not None)
+            return _Membership(subject, (value,))
+        is_compared_with_one = "1" in self._trace.compared_with.get(test, ())
+        if is_compared_with_one and has_word("state", test.name):  # in `order.status == 1`, 1 isn't just true
+            return _Membership(test, (Term("number", "1"),))
+        return _membership_in_list(test)
 
     def _is_among(self, subject: Term, values: tuple[Term, ...]) -> Answer:
         if subject.kind == "member" and is_named("same enum", subject.name):
@@ -158,7 +187,10 @@ class NextAttempt:
         return self._state.may_affect(test)
 
     def _query_behind(self, test: Term) -> Term:
-        """Return the call whose rows a test counts, or else the test."""
+        """Return the call whose rows a test counts, or else the test.
+
+        Example: the `updateMany(...)` of `updateMany(...).count`.
+        """
         query = test
         while query.receiver is not NOTHING and (query.name.isdecimal() or is_named("result", query.name)):
             if query.arguments:
@@ -179,6 +211,17 @@ class NextAttempt:
         return ANSWERS[None if may_expire or own.value is UNKNOWN else was_false]
 
     # Errors
+
+    def _is_returned_error(self, test: Term) -> bool:
+        """Return whether a test is about an error that is returned, as in Go's `err != nil`."""
+        return any(is_error_of(term, test, self._trace) for term in test.chain()) or has_word("error", test.name)
+
+    def _returns_error(self, test: Term) -> Answer:
+        """Return YES if the error comes from an insert that now meets its own row, and the code expects that."""
+        sources = [step for step in self._earlier if step.term in test.walk()]
+        if self._inserts_among(sources) and self._handles_duplicates():
+            return Answer.YES
+        return Answer.SAME
 
     def _raises(self, handler: Term) -> Answer:
         tried = [step for step in self._trace.tried[handler] if step in self._earlier]

@@ -139,34 +139,80 @@ def saved_by(step: Step) -> list[FieldValues]:
 
 def _changes_of(step: Step) -> Iterator[FieldValues]:
     call = step.term
-    name = call.name
     arguments = [argument for argument in call.arguments if not is_named("cancellation", argument.name)]
     if call.kind == "pair":
-        key, value = call.parts
-        yield FieldValues(field_name(key.name) if key.kind == "text" else key_field(key), (value,))
+        yield _assigned_by(call)
     elif statement := _statement_of(call):
         yield from _saved_by_sql(call, statement[1].lower())
-    elif has_verb("unsets", name) and not has_verb("deletes", name) and not arguments and is_looked_up(call.receiver):
-        yield FieldValues(ANY_STATE, (UNKNOWN,))  # `order.release!`
-    elif has_verb("unsets", name) or has_verb("deletes", name) or plain(name) == "unlock":
-        # `options.delete(:name)` only removes an entry.
-        is_whole_row = (
-            has_verb("deletes", name) and not _nouns_of(call) and all(part.kind != "text" for part in arguments)
-        )
-        field = EXISTS if is_whole_row else _HELD
-        yield FieldValues(key_field(call.arguments[0]) if is_keyed(call) else field, (NULL,))
-    elif is_keyed(call) and (has_verb("stores", name) or is_claim(call)):
-        value = arguments[1] if plain(name) == "set" and arguments[1:] else TRUE
-        yield FieldValues(key_field(call.arguments[0]), (value,))
-    elif is_insert(call):
+    elif _is_removal(call):
+        yield _removed_by(call, arguments)
+    elif _stores_key(call):
+        yield _stored_by(call, arguments)
+    else:
+        yield from _changes_of_record(step, arguments)
+
+
+def _assigned_by(assignment: Term) -> FieldValues:
+    """Return what `order.status = "paid"` or `seen[key] = True` sets."""
+    key, value = assignment.parts
+    field = field_name(key.name) if key.kind == "text" else key_field(key)
+    return FieldValues(field, (value,))
+
+
+def _is_removal(call: Term) -> bool:
+    return has_verb("unsets", call.name) or has_verb("deletes", call.name) or plain(call.name) == "unlock"
+
+
+def _removed_by(call: Term, arguments: Sequence[Term]) -> FieldValues:
+    """Return what a removal changes: a record's state, a key, a whole row, or else a lock."""
+    only_unsets = has_verb("unsets", call.name) and not has_verb("deletes", call.name)
+    if only_unsets and not arguments and is_looked_up(call.receiver):
+        return FieldValues(ANY_STATE, (UNKNOWN,))  # `order.release!`
+    if is_keyed(call):
+        return FieldValues(key_field(call.arguments[0]), (NULL,))  # `cache.delete(key)`
+    if _deletes_row(call, arguments):
+        return FieldValues(EXISTS, (NULL,))  # `payment.destroy`
+    return FieldValues(_HELD, (NULL,))
+
+
+def _deletes_row(call: Term, arguments: Sequence[Term]) -> bool:
+    if not has_verb("deletes", call.name) or _nouns_of(call):
+        return False
+    # `options.delete(:name)` only removes an entry.
+    return all(argument.kind != "text" for argument in arguments)
+
+
+def _stores_key(call: Term) -> bool:
+    return is_keyed(call) and (has_verb("stores", call.name) or is_claim(call))
+
+
+def _stored_by(call: Term, arguments: Sequence[Term]) -> FieldValues:
+    """Return the key and the value of `cache.set(key, value)`. Any other command sets its key to true."""
+    has_value = plain(call.name) == "set" and len(arguments) > 1
+    value = arguments[1] if has_value else TRUE
+    return FieldValues(key_field(call.arguments[0]), (value,))
+
+
+def _changes_of_record(step: Step, arguments: Sequence[Term]) -> Iterator[FieldValues]:
+    """Yield what the method of a model or a record sets."""
+    call = step.term
+    if is_insert(call):  # `Payment.create(status="new")`
         yield FieldValues(EXISTS, (TRUE,))
         yield from _entries(arguments, "saved values")
-    elif has_verb("changes a state", name) or is_update(call):
+    elif has_verb("changes a state", call.name) or is_update(call):  # `order.update(status="paid")`
         yield from _updates(call, arguments)
-    elif has_verb("commits", name):
-        yield from _entries([argument for argument in arguments if argument.kind == "collection"], "saved values")
-    elif name.endswith("!") and not arguments and is_state_value(name):
-        yield FieldValues(STATE, (Term("text", name),))
+    elif has_verb("commits", call.name):  # `orders.save({ status: "paid" })`
+        literals = [argument for argument in arguments if argument.kind == "collection"]
+        yield from _entries(literals, "saved values")
+    else:
+        yield from _changes_of_state(step, arguments)
+
+
+def _changes_of_state(step: Step, arguments: Sequence[Term]) -> Iterator[FieldValues]:
+    """Yield the state that a call names, as `order.paid!` does, or an unknown one after an event."""
+    call = step.term
+    if call.name.endswith("!") and not arguments and is_state_value(call.name):
+        yield FieldValues(STATE, (Term("text", call.name),))
     elif step.is_statement and _may_be_event(call):
         yield FieldValues(ANY_STATE, (UNKNOWN,))
 
@@ -185,15 +231,29 @@ def is_update(call: Term) -> bool:
 
 
 def is_query(call: Term) -> bool:
-    """Return whether a call's result says if it has found or changed a row."""
+    """Return whether a call's result says if it has found or changed a row.
+
+    Examples: `Payment.find_by(order: order)`, `cursor.rowcount` and `cache.get(key)`.
+    """
+    if is_named("result", call.name) or _is_query_method(call):
+        return True
+    return is_sql(call) or is_keyed(call)
+
+
+def _is_query_method(call: Term) -> bool:
+    """Return whether a call asks another object to read or write rows, and is no predicate such as `has_items?`."""
+    is_on_store = call.kind == "call" and call.receiver not in (NOTHING, SELF)
+    if not is_on_store or call.name.endswith("?"):
+        return False
     has_query_verb = any(has_verb(kind, call.name) for kind in ("looks up", "loads", "fetches", "writes"))
-    is_on_store = call.kind == "call" and call.receiver not in (NOTHING, SELF) and not call.name.endswith("?")
-    is_named_so = is_named("result", call.name) or (is_on_store and (has_query_verb or is_update(call)))
-    return is_named_so or is_sql(call) or is_keyed(call)
+    return has_query_verb or is_update(call)
 
 
 def is_looked_up(record: Term) -> bool:
-    """Return whether a record comes from a query that has nothing to return if no row matches."""
+    """Return whether a record comes from a query that has nothing to return if no row matches.
+
+    Example: `Order.objects.get(id=order_id)`, but not `get_or_create(...)`.
+    """
     calls = [term.name for term in receivers_of(record) if term.kind == "call" and not is_keyed(term)]
     query = list(dropwhile(lambda name: not has_verb("selects", name), reversed(calls)))  # without what connects
     return bool(query) and not is_named("filter", record.name) and not any(has_word("new row", name) for name in query)
@@ -205,7 +265,10 @@ def needs_row(call: Term) -> bool:
 
 
 def is_keyed(call: Term) -> bool:
-    """Return whether a call reads or writes a cache or a set, by its first argument."""
+    """Return whether a call reads or writes a cache or a set, by its first argument.
+
+    Example: `cache.get(key)`, or `store.get(f"paid:{order_id}")` on any receiver.
+    """
     if not call.arguments or call.receiver is NOTHING:
         return False
     is_url = call.arguments[0].kind == "template" and "/" in call.arguments[0].parts[0].name
@@ -271,26 +334,59 @@ def selected_by(query: Term) -> Iterator[FieldValues]:
 
 
 def _filters(call: Term) -> Iterator[FieldValues]:
-    arguments = call.arguments
-    first = arguments[0] if arguments else NOTHING
-    if _statement_of(call) or (first.kind == "text" and " " in first.name):
-        yield from (found for found, is_filter in _sql_fields(call) if is_filter)
-    elif is_keyed(call):
+    """Yield what one call of a query requires of its rows."""
+    first = call.arguments[0] if call.arguments else NOTHING
+    if _has_sql_filter(call, first):
+        yield from _selected_by_sql(call)
+    elif is_keyed(call):  # `cache.get(key)`
         yield is_set(key_field(first))
-    elif has_verb("writes", call.name) or is_update(call) or is_claim(call):
+    elif _changes_rows(call):  # `updateMany({ where: { status: "new" }, data })`
         yield from _entries([_selection_of(call)], "filters")
     elif first.kind == "text" and has_word("where", call.name):
-        operator = arguments[1].name if len(arguments) == 3 else ""
-        yield _compared(first.name, operator, NULL if has_word("null", call.name) else arguments[-1])
+        yield _positional_filter(call)
     else:
-        yield from _entries(arguments, "filters")
-        for term in (term for argument in arguments for term in argument.walk(_conditions_in)):
-            if term.kind == "operation" and term.parts[0].kind == "member":
-                yield _compared(term.parts[0].name, term.name, term.parts[-1])
-            elif term.kind in CALLS and term.arguments:  # `Order.status.in_(...)`, `Q(status=...)`
-                yield from (FieldValues(field_name(part.label), (UNKNOWN,)) for part in term.parts)
-        if "by" in words_in(call.name) and has_word("state", call.name):
-            yield FieldValues(STATE, (arguments[-1] if arguments else UNKNOWN,))
+        yield from _filters_of_lookup(call)
+
+
+def _has_sql_filter(call: Term, first_argument: Term) -> bool:
+    """Return whether a call has an SQL statement, or a part of one: `where("status = ?", status)`."""
+    return is_sql(call) or (first_argument.kind == "text" and " " in first_argument.name)
+
+
+def _selected_by_sql(call: Term) -> Iterator[FieldValues]:
+    return (found for found, is_filter in _sql_fields(call) if is_filter)
+
+
+def _changes_rows(call: Term) -> bool:
+    return has_verb("writes", call.name) or is_update(call) or is_claim(call)
+
+
+def _positional_filter(call: Term) -> FieldValues:
+    """Return the filter of `where("status", "paid")`, `where("status", "!=", "paid")` or `whereNull("paid_at")`."""
+    arguments = call.arguments
+    operator = arguments[1].name if len(arguments) == 3 else ""
+    value = NULL if has_word("null", call.name) else arguments[-1]
+    return _compared(arguments[0].name, operator, value)
+
+
+def _filters_of_lookup(call: Term) -> Iterator[FieldValues]:
+    """Yield the filters in a lookup's named arguments, then those in its expressions, and then that in its name."""
+    arguments = call.arguments
+    yield from _entries(arguments, "filters")  # `filter(status="new")`
+    for argument in arguments:
+        yield from _filters_of_expression(argument)
+    if "by" in words_in(call.name) and has_word("state", call.name):  # `findByStatus(NEW)`
+        state = arguments[-1] if arguments else UNKNOWN
+        yield FieldValues(STATE, (state,))
+
+
+def _filters_of_expression(expression: Term) -> Iterator[FieldValues]:
+    for term in expression.walk(_conditions_in):
+        if term.kind == "operation" and term.parts[0].kind == "member":  # `Order.status == "new"`
+            yield _compared(term.parts[0].name, term.name, term.parts[-1])
+        elif term.kind in CALLS and term.arguments:  # `Order.status.in_(...)`, `Q(status=...)`
+            for part in term.parts:
+                yield FieldValues(field_name(part.label), (UNKNOWN,))
 
 
 def _conditions_in(term: Term) -> Sequence[Term]:
@@ -299,7 +395,10 @@ def _conditions_in(term: Term) -> Sequence[Term]:
 
 
 def _selection_of(update: Term) -> Term:
-    """Return the argument that selects the rows of an update, or NOTHING."""
+    """Return the argument that selects the rows of an update, or NOTHING.
+
+    Example: the `where` of `update({ where: { id }, data })`, or `{ id }` in `updateOne({ id }, { status })`.
+    """
     literals = [argument for argument in update.arguments if argument.kind == "collection"]
     labelled = (entry for literal in literals for entry in literal.parts if is_named("filters", entry.label))
     return next(labelled, literals[0] if len(literals) > 1 and update.arguments[0] is literals[0] else NOTHING)

@@ -14,6 +14,7 @@ from archlint.source_code.retries.application import ApplicationCode
 from archlint.source_code.retries.attempts import AttemptTracer, class_names
 from archlint.source_code.retries.following import terms_of
 from archlint.source_code.retries.payments import is_one_of
+from archlint.source_code.syntax.modules import CodeDefinition
 from archlint.source_code.tracing.calls import is_call_named
 from archlint.source_code.tracing.conditions import ALWAYS, NEVER, Condition
 from archlint.source_code.tracing.terms import LITERALS, NOTHING, SELF, CodeLine, Term
@@ -105,7 +106,10 @@ def values_of(options: Iterable[str], terms: Iterable[Term]) -> list[Term]:
 
 
 def count_of(value: Term) -> int | None:
-    """Return a literal count, or the default of a configurable one, or None."""
+    """Return a literal count, or the default of a configurable one, or None.
+
+    Example: the 3 of `os.getenv("RETRIES", 3)`.
+    """
     if value.kind == "choice":
         return next((count for count in map(count_of, value.parts) if count is not None), None)
     if is_call_named("has default", value) and len(value.arguments) > 1:
@@ -133,15 +137,32 @@ def limits_at_enqueues(job: str, library: RetryLibrary, code: ApplicationCode) -
 
 
 def _calls_on(job: str, methods: Sequence[str], code: ApplicationCode) -> Iterator[Term]:
-    """Yield the calls of these methods that name a job, or that its own class makes."""
+    """Yield the calls of these methods that name a job, or that its own class makes.
+
+    Example: `ChargeJob.set(retry: 0)`, or `set(retry: 0)` inside `ChargeJob`.
+    """
+    for user in _definitions_using(job, code):
+        if not any(map(user.mentions, methods)):
+            continue
+        for call in terms_of(user, code):
+            if call.name in methods and _is_call_on(job, call, user):
+                yield call
+
+
+def _definitions_using(job: str, code: ApplicationCode) -> Iterator[CodeDefinition]:
+    """Yield the definitions that belong to a job's class, or mention the job."""
     for module in filter(None, map(code.module, code.having(job))):
-        users = (found for found in module.definitions if found.owner == job or found.mentions(job))
-        for user in (found for found in users if any(map(found.mentions, methods))):
-            for call in (term for term in terms_of(user, code) if term.name in methods):
-                # A function of the same file has no name in the trace.
-                is_own = call.receiver.kind == "function" or (user.owner == job and call.receiver in (NOTHING, SELF))
-                if is_own or job in (term.name for term in call.walk()):
-                    yield call
+        for definition in module.definitions:
+            if definition.owner == job or definition.mentions(job):
+                yield definition
+
+
+def _is_call_on(job: str, call: Term, caller: CodeDefinition) -> bool:
+    if call.receiver.kind == "function":  # a function of the same file has no name in the trace
+        return True
+    if caller.owner == job and call.receiver in (NOTHING, SELF):
+        return True
+    return any(term.name == job for term in call.walk())
 
 
 def requested_retries(tracer: AttemptTracer, library: RetryLibrary, job: str) -> Iterator[tuple[RetryRule, Term]]:

@@ -73,25 +73,50 @@ class FailedAttempt:
         return not self.rule.job and (loaded.kind == "name" or not self.rule.covers(loaded.scopes))
 
     def _lasts(self, change: Step) -> bool | None:
-        """Return whether the next attempt sees a change, or None if that isn't known."""
-        call = change.term
-        is_setter = has_verb("assigns", call.name) and len(call.arguments) == 1 and not is_update(call.receiver)
-        is_assignment = call.kind == "pair" or is_setter
-        if is_keyed(call) or (call.kind == "pair" and call.parts[0].kind != "text" and change.owner.kind == "name"):
+        """Return whether the next attempt sees a change, or None if that isn't known.
+
+        Example: in a job, `order.status = "paid"` lasts once `order.save()` has run.
+        """
+        if _is_in_cache(change):
             return True  # a cache takes no part in a transaction
-        if is_assignment and self.is_in_memory(change.owner):
+        if _is_assignment(change.term) and self.is_in_memory(change.owner):
             return True
+        transactions = self._transactions_around(change)
+        failed = self._failed_transaction(transactions)
+        if failed is not None:
+            return False if self._rolls_back(failed, change) else None
+        return self._is_committed(change, is_in_transaction=bool(transactions))
+
+    def _transactions_around(self, change: Step) -> list[Term]:
+        """Return the transactions around a change that each attempt begins anew, the outermost first."""
+        return [scope for scope in change.term.scopes if _is_transaction(scope) and self._is_repeated(scope)]
+
+    def _failed_transaction(self, transactions: Sequence[Term]) -> Term | None:
+        """Return the outermost of these nested transactions whose failure may undo a change in them, or None."""
+        if not transactions:
+            return None
+        innermost = transactions[-1]
+        # With Spring's `REQUIRES_NEW`, a transaction commits whatever happens to those around it.
+        is_separate = any(term.name == "REQUIRES_NEW" for term in innermost.walk())
+        if is_separate and innermost not in self.failure.unwound:
+            return None
+        if self._writes_after_commit():
+            return None
+        return next((scope for scope in transactions if scope in self.failure.unwound), None)
+
+    def _writes_after_commit(self) -> bool:
+        """Return whether the write is in a callback such as that of `transaction.on_commit(...)`."""
+        return any(is_named("after commit", scope.name) for scope in self.write.term.scopes)
+
+    def _is_committed(self, change: Step, *, is_in_transaction: bool) -> bool:
+        """Return whether a change that isn't rolled back reaches the database."""
         later = [step for step in self.steps if step.order > change.order]
-        transactions = [scope for scope in call.scopes if _is_transaction(scope) and self._is_repeated(scope)]
-        undone = [scope for scope in transactions if scope in self.failure.unwound]
-        if any(is_named("after commit", scope.name) for scope in self.write.term.scopes):
-            undone = []
-        is_separate = any(term.name == "REQUIRES_NEW" for scope in transactions[-1:] for term in scope.walk())
-        if undone and (transactions[-1] in undone or not is_separate):
-            return False if self._rolls_back(undone[0], change) else None
         if self._awaits_commit(change, later):
             return False
-        return not is_assignment or bool(transactions) or any(_saves(step.term, change) for step in later)
+        needs_saving = _is_assignment(change.term) and not is_in_transaction
+        if not needs_saving:
+            return True
+        return any(_saves(step.term, change) for step in later)
 
     def _is_repeated(self, scope: Term) -> bool:
         """Return whether each attempt enters a scope anew."""
@@ -125,6 +150,23 @@ class FailedAttempt:
         return not any(has_verb("begins", _command_of(call)) and call.place > change.term.place for call in calls)
 
 
+def _is_in_cache(change: Step) -> bool:
+    """Return whether a change is like `cache.set(key, 1)`, or `seen[key] = True` where `seen` is unresolved."""
+    term = change.term
+    if is_keyed(term):
+        return True
+    has_computed_key = term.kind == "pair" and term.parts[0].kind != "text"
+    return has_computed_key and change.owner.kind == "name"
+
+
+def _is_assignment(change: Term) -> bool:
+    """Return whether a change only sets a field of an object: `order.status = PAID` or `order.setStatus(PAID)`."""
+    if change.kind == "pair":
+        return True
+    is_setter = has_verb("assigns", change.name) and len(change.arguments) == 1
+    return is_setter and not is_update(change.receiver)  # `update(orders).set(...)` is a query
+
+
 def _command_of(call: Term) -> str:
     """Return a call's name, or its SQL if that is only a word such as `COMMIT`."""
     texts = (argument.name for argument in call.arguments[:1] if argument.kind == "text")
@@ -138,7 +180,10 @@ def _is_transaction(scope: Term) -> bool:
 
 
 def _saves(call: Term, assignment: Step) -> bool:
-    """Return whether a call saves an assignment: it gets the record, or saves a whole session."""
+    """Return whether a call saves an assignment: it gets the record, or saves a whole session.
+
+    Example: `order.save()`, `repository.save(order)` or `session.commit()`.
+    """
     is_on_record = call.receiver.identity == assignment.owner.identity
     if call.kind != "call" or not (has_verb("commits", call.name) or (is_on_record and call.name.endswith("!"))):
         return False

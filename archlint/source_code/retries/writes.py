@@ -131,13 +131,33 @@ def _write_at(step: Step, tracer: AttemptTracer) -> TracedWrite | None:
 
 
 def _method_names(sending: Step, trace: CodeTrace) -> list[str]:
-    """Return the names that may give a request's HTTP method: its calls, their first arguments, and `method`."""
-    parts = sending.term.walk(lambda term: [part for part in term.parts if part.kind in (*CALLS, "member")])
-    requests = [term for term in parts if any(has_word("request", link.name) for link in term.chain())]
-    calls = [*sending.term.chain(), *requests]
-    names = [term.name for term in (*calls, *(argument for call in calls for argument in call.arguments[:2]))]
-    options = (passed for passed in values_reaching(sending, trace) if not is_named("payload", passed.labels[0]))
-    return names + [passed.value.name for passed in options if is_named("method option", passed.name)]
+    """Return the names that may give a request's HTTP method: its calls, their first arguments, and `method`.
+
+    Examples: `client.put(url)`, `client.Do(http.NewRequest("PUT", url, body))` and `fetch(url, { method: "PUT" })`.
+    """
+    calls = [*sending.term.chain(), *_requests_in(sending.term)]
+    names = [call.name for call in calls]
+    for call in calls:
+        names += (argument.name for argument in call.arguments[:2])
+    for passed in values_reaching(sending, trace):
+        is_in_payload = is_named("payload", passed.labels[0])
+        if not is_in_payload and is_named("method option", passed.name):
+            names.append(passed.value.name)
+    return names
+
+
+def _requests_in(call: Term) -> list[Term]:
+    """Return the calls and members in a call that build a request, at any depth."""
+
+    def parts_of(term: Term) -> Sequence[Term]:
+        return [part for part in term.parts if part.kind in (*CALLS, "member")]
+
+    return [term for term in call.walk(parts_of) if _is_request(term)]
+
+
+def _is_request(term: Term) -> bool:
+    """Return whether a term is like `http.NewRequest(...)`, or is chained to such a term."""
+    return any(has_word("request", link.name) for link in term.chain())
 
 
 def _payment_at(step: Step, provider: PaymentProvider, payment: PaymentMethod, trace: CodeTrace) -> TracedWrite | None:
@@ -188,18 +208,44 @@ def _leaves_application(step: Step, sending: Step, keys: Sequence[PassedValue], 
 
 
 def _may_hide_key(step: Step, provider: PaymentProvider, trace: CodeTrace) -> bool:
-    """Return whether an argument comes from code that the trace doesn't show."""
-    grammar = trace.entry.module.grammar
-    arguments = step.term.arguments
-    if method_name(step.term.name) in ("refund", "capture"):
-        arguments = tuple(argument for argument in arguments[1:] if not has_word("amount", argument.name))
-    # In Ruby, an unresolved name is a helper, which may also cap the amount.
-    has_helper = "bare-calls" in grammar.traits and any(argument.kind == "name" for argument in arguments)
-    if grammar.name not in provider.key_in_params and not has_helper:
-        arguments = (*(first for first in arguments[:1] if first.kind == "spread"), *arguments[1:])
-    statements = (earlier.term for earlier in trace.steps[: step.order] if earlier.is_statement)
-    handed_out = {term for call in statements if call.receiver in (NOTHING, SELF) for term in call.arguments}
+    """Return whether an argument comes from code that the trace doesn't show.
+
+    Example: `stripe.Charge.create(**params)`, where `params` is a parameter of the traced function.
+    """
+    arguments = _arguments_for_key(step.term, provider, trace)
+    handed_out = _handed_to_helpers(step, trace)
     return any(argument in handed_out or is_open(argument, trace) for argument in arguments)
+
+
+def _arguments_for_key(call: Term, provider: PaymentProvider, trace: CodeTrace) -> Sequence[Term]:
+    """Return the arguments of a payment that may hold its key."""
+    grammar = trace.entry.module.grammar
+    arguments = _without_id_and_amount(call)
+    if grammar.name in provider.key_in_params:
+        return arguments
+    # In Ruby, an unresolved name is a helper, which may also cap the amount.
+    if "bare-calls" in grammar.traits and any(argument.kind == "name" for argument in arguments):
+        return arguments
+    # The key follows the parameters, as in `create(params, options)`. `create(...args)` may have both.
+    if arguments and arguments[0].kind == "spread":
+        return arguments
+    return arguments[1:]
+
+
+def _without_id_and_amount(call: Term) -> Sequence[Term]:
+    """Return a call's arguments, except for those in `refund(id, amount)` and `capture(id, amount)`."""
+    if method_name(call.name) not in ("refund", "capture"):
+        return call.arguments
+    return [argument for argument in call.arguments[1:] if not has_word("amount", argument.name)]
+
+
+def _handed_to_helpers(step: Step, trace: CodeTrace) -> set[Term]:
+    """Return what the statements before a step give to helpers that may change it: `add_key(params)`."""
+    arguments: set[Term] = set()
+    for earlier in trace.steps[: step.order]:
+        if earlier.is_statement and earlier.term.receiver in (NOTHING, SELF):
+            arguments.update(earlier.term.arguments)
+    return arguments
 
 
 def is_open(options: Term, trace: CodeTrace) -> bool:

@@ -310,13 +310,25 @@ class Module(Script):
         self.names |= {name: Evaluated() for name, count in stored.items() if count > 1}
 
     def assigned(self, name: str, holders: tuple[str, ...]) -> list[Evaluated]:
-        """Return the values assigned to a setting: by the module, or else in its production nodes of these kinds."""
+        """Return the values assigned to a setting: by the module, or else in its production nodes of these kinds.
+
+        Example: `app.config["POOL_SIZE"] = 5` in the function `create_app`, but not in `create_test_app`.
+        """
         if evaluated := self.names.get(name) or self.attributes.get(name):
             return [evaluated]
-        blocks = (node for node in self.tree.walk() if node.kind in holders and not _NOT_DEPLOYED.search(node.name))
-        statements = (statement for block in blocks for statement in block.children[1].children)
-        assignments = (statement.children for statement in statements if statement.kind == "assign")
-        return [self.of(value) for target, value in assignments if _written_key(target).endswith(name)] or [Evaluated()]
+        values = []
+        for assignment in self._production_assignments(holders):
+            target, value = assignment.children
+            if _written_key(target).endswith(name):
+                values.append(self.of(value))
+        return values or [Evaluated()]
+
+    def _production_assignments(self, holders: tuple[str, ...]) -> Iterator[SyntaxNode]:
+        """Yield the assignments directly in the nodes of these kinds, unless a node has a name such as `TestConfig`."""
+        for node in self.tree.walk():
+            if node.kind in holders and not _NOT_DEPLOYED.search(node.name):
+                body = node.children[1]
+                yield from (statement for statement in body.children if statement.kind == "assign")
 
     def keywords(self, name: str) -> Iterator[Evaluated]:
         """Yield the value of each keyword argument of this name in the module. Inside functions, it is unknown."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from archlint.knowledge.retries import retry_facts
 from archlint.records import replace
@@ -31,23 +31,61 @@ def job_retries(_: Step, tracer: AttemptTracer) -> Iterator[RetryRule]:
 
 
 def _limits_of(handler: CodeDefinition, code: ApplicationCode) -> Iterator[list[Term]]:
-    """Yield the `MaxRetry` of each place that enqueues a handler's tasks. It is empty where none is set."""
+    """Yield the `MaxRetry` of each place that enqueues a handler's tasks. It is empty where none is set.
+
+    Example: the 0 of `client.Enqueue(asynq.NewTask("pay", nil), asynq.MaxRetry(0))`.
+    """
     if not code.having("MaxRetry("):
         return
-    registration = re.compile(rf'\.Handle(?:Func)?\((?:\w++\.)?([\w":.-]++), [\w.(&]*?\b{handler.name}\b')
-    kinds = {kind for path in code.having(handler.name) for kind in registration.findall(code.read(path))}
-    builders = [
-        found for found in code.definitions_with("NewTask(") if not kinds or any(kind in found.text for kind in kinds)
-    ]
-    limits = []
+    task_types = _task_types_of(handler, code)
+    builders = _builders_of(task_types, code)
+    limits: list[list[Term]] = []
     for builder in builders:
-        users = [found for found in code.definitions_with(f"{builder.name}(") if "Enqueue" in found.text]
-        own_terms = terms_of(builder, code)
-        for enqueuing in [terms_of(user, code) for user in users] or [[]]:
-            # An option of `Enqueue` overrides that of `NewTask`.
-            terms = [*own_terms, *enqueuing]
-            limits.append([term.arguments[0] for term in terms if term.name == "MaxRetry" and term.arguments][-1:])
-    if kinds or len(builders) == 1 or all(limit and count_of(limit[0]) == 0 for limit in limits):
+        limits += _limits_of_builder(builder, code)
+    are_own_tasks = bool(task_types) or len(builders) == 1
+    if are_own_tasks or all(map(_forbids_retries, limits)):
         yield from limits
-    elif any(limit and not count_of(limit[0]) for limit in limits):
+    elif any(map(_may_forbid_retries, limits)):
         yield [Term("opaque", place=handler.place)]  # it isn't known which of the tasks are this handler's
+
+
+def _task_types_of(handler: CodeDefinition, code: ApplicationCode) -> set[str]:
+    """Return the types that a handler is registered for: `TypePay` in `mux.HandleFunc(TypePay, HandlePay)`."""
+    registration = re.compile(rf'\.Handle(?:Func)?\((?:\w++\.)?([\w":.-]++), [\w.(&]*?\b{handler.name}\b')
+    task_types: set[str] = set()
+    for path in code.having(handler.name):
+        task_types.update(registration.findall(code.read(path)))
+    return task_types
+
+
+def _builders_of(task_types: set[str], code: ApplicationCode) -> list[CodeDefinition]:
+    """Return the definitions that call `NewTask` and name one of the types. Without types, all that call it count."""
+    builders = list(code.definitions_with("NewTask("))
+    if not task_types:
+        return builders
+    return [builder for builder in builders if any(task_type in builder.text for task_type in task_types)]
+
+
+def _limits_of_builder(builder: CodeDefinition, code: ApplicationCode) -> list[list[Term]]:
+    """Return the limit at each definition that enqueues a builder's task, or else the builder's own."""
+    users = [found for found in code.definitions_with(f"{builder.name}(") if "Enqueue" in found.text]
+    own_terms = terms_of(builder, code)
+    if not users:
+        return [_last_limit(own_terms)]
+    # An option of `Enqueue` overrides that of `NewTask`.
+    return [_last_limit([*own_terms, *terms_of(user, code)]) for user in users]
+
+
+def _last_limit(terms: Sequence[Term]) -> list[Term]:
+    """Return the argument of the last `MaxRetry` as a list, which is empty if there is none."""
+    limits = [term.arguments[0] for term in terms if term.name == "MaxRetry" and term.arguments]
+    return limits[-1:]
+
+
+def _forbids_retries(limit: Sequence[Term]) -> bool:
+    return bool(limit) and count_of(limit[0]) == 0
+
+
+def _may_forbid_retries(limit: Sequence[Term]) -> bool:
+    """Return whether a limit is 0 or unknown, as in `MaxRetry(cfg.Retries)`."""
+    return bool(limit) and count_of(limit[0]) in (0, None)

@@ -73,11 +73,20 @@ class _Task:
         return [term for definition in definitions for term in terms_of(definition, code)]
 
     def _annotations(self) -> list[Term]:
-        """Return the options that `task_annotations` gives this task, and then those for all tasks."""
-        pairs = [term for value in self.setting("task_annotations") for term in value.walk() if term.kind == "pair"]
-        names = [value.name for value in values_of(["name"], self.decorator.arguments)]
-        own = (pair for pair in pairs if pair.label in names or pair.label.endswith(f".{self.name}"))
-        return [*own, *(pair for pair in pairs if pair.label == "*")]
+        """Return the options that `task_annotations` gives this task, and then those for all tasks.
+
+        Example: `app.conf.task_annotations = {"*": {"autoretry_for": (Exception,)}}` is for all tasks.
+        """
+        pairs: list[Term] = []
+        for value in self.setting("task_annotations"):
+            pairs += (term for term in value.walk() if term.kind == "pair")
+        return [*self._for_this_task(pairs), *(pair for pair in pairs if pair.label == "*")]
+
+    def _for_this_task(self, pairs: Sequence[Term]) -> list[Term]:
+        """Return the pairs whose key is the `name` in the decorator, or a path such as `billing.tasks.charge`."""
+        given_names = [value.name for value in values_of(["name"], self.decorator.arguments)]
+        path_ending = f".{self.name}"
+        return [pair for pair in pairs if pair.label in given_names or pair.label.endswith(path_ending)]
 
     def _classes(self) -> Iterator[CodeClass]:
         if self.own_class:
@@ -120,7 +129,10 @@ def _without_null(limits: Sequence[Term]) -> list[Term]:
 
 
 def _requeues(task: _Task) -> Iterator[RetryRule]:
-    """Yield the rules by which a task that isn't acknowledged yet goes back to its queue."""
+    """Yield the rules by which a task that isn't acknowledged yet goes back to its queue.
+
+    Example: `raise Reject(error, requeue=True)`.
+    """
     for throw in task.tracer.throws:
         error = throw.value
         flags = values_of(["requeue"], error.arguments) or error.arguments[1:]
