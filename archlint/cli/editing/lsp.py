@@ -26,10 +26,10 @@ def command() -> int:
     """Start the language server (LSP) on standard input and output.
 
     It provides findings as you type, name completion, renaming, and the same autofixes as `check --fix`. Requires the
-    `lsp` extra: pip install 'pygls>=2'.
+    `lsp` extra: pip install 'pygls>=3'.
     """
     if find_spec("pygls") is None:
-        raise UsageError("the `lsp` extra is not installed. For pip, run `pip install 'pygls>=2'`")
+        raise UsageError("the `lsp` extra is not installed. For pip, run `pip install 'pygls>=3'`")
     from archlint.editing.server import server_for
 
     gc.enable()  # it's off for other commands, which are too short-lived to benefit
