@@ -59,7 +59,8 @@ WITHOUT_RELEASED_NAMES = ("queries", "report", "engine/gate")
 SOURCES = sorted(path for folder in ("archlint", "checks", "tools") for path in (ROOT / folder).rglob("*.py"))
 # Its patterns recognise reports written by earlier releases.
 OLD_REPORTS = ROOT / "archlint" / "cli" / "overwrite_guard" / "old_reports.py"
-PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", ROOT / "lab" / "README.md", *sorted(ROOT.glob("docs/**/*.md"))]
+READMES = [ROOT / folder / "README.md" for folder in (".", "fixtures", "lab")]
+PAGES = [*READMES, ROOT / "CONTRIBUTING.md", *sorted(ROOT.glob("docs/**/*.md"))]
 KNOWLEDGE = ROOT / "archlint" / "knowledge"
 DATA = sorted([*KNOWLEDGE.rglob("*.yaml"), *KNOWLEDGE.glob("*.tsv"), *(ROOT / "schemas").glob("*.json")])
 
