@@ -23,6 +23,12 @@ _MAX_TESTS = 8
 """A check's truth table has a row for each combination of its tests."""
 _TESTS_PER_STEP = 20
 _MARKER, _OTHER_CALL, _WRITE = 1, 10, 100
+# How much a test looks like a duplicate check.
+_ANY_CONDITION = 0
+_POSSIBLE_CHECK = 1
+_CHECK_WITH_MARKER = 2
+_NAMED_CHECK = 3
+_ATOMIC_CLAIM = 4
 
 
 def possible_results(step: Step, trace: CodeTrace, tests: Sequence[Term]) -> frozenset[int]:
@@ -109,18 +115,57 @@ class DuplicateCheck:
         return max(map(self.clarity_of, self.own_tests))
 
     def clarity_of(self, test: Term) -> int:
+        """Return how much one test looks like a duplicate check."""
         lookups = lookup_terms(test, self.trace)
         calls = [term for term in lookups if term.kind == "call"]
-        if any(map(is_claim, calls[:1])) and not is_error(test, self.trace):
-            return 4
-        variables = (name for term in lookups for name, _ in self.trace.variables.get(term, ()))
-        if any(has_word("duplicate", name) for name in (*variables, *(term.name for term in lookups))):
-            return 3
+        if self._is_result_of_claim(test, calls):
+            return _ATOMIC_CLAIM
+        if self._is_named_for_duplicates(lookups):
+            return _NAMED_CHECK
         if test.kind == "raises" or any(map(is_claim, calls)):
-            return int(any(has_verb("inserts", call.name) or is_claim(call) for call in calls))
+            return _POSSIBLE_CHECK if any(map(_may_reject_duplicate, calls)) else _ANY_CONDITION
+        if not self._looks_for_marker(test, lookups, calls):
+            return _ANY_CONDITION
+        if self._may_be_null_check(test):
+            return _POSSIBLE_CHECK
+        return _CHECK_WITH_MARKER
+
+    def _is_result_of_claim(self, test: Term, calls: Sequence[Term]) -> bool:
+        """Return whether a test is on what a claim returns, other than its error.
+
+        Example: `if not redis.set(key, 1, nx=True): return`.
+        """
+        return bool(calls) and is_claim(calls[0]) and not is_error(test, self.trace)
+
+    def _is_named_for_duplicates(self, lookups: Sequence[Term]) -> bool:
+        """Return whether the name of a lookup, or of a variable that holds it, speaks of duplicates.
+
+        Example: `order.already_paid`, or `seen = cache.get(key)`.
+        """
+        names = [term.name for term in lookups]
+        for term in lookups:
+            names += (name for name, _ in self.trace.variables.get(term, ()))
+        return any(has_word("duplicate", name) for name in names)
+
+    def _looks_for_marker(self, test: Term, lookups: Sequence[Term], calls: Sequence[Term]) -> bool:
+        """Return whether a test reads what the code saves, rather than asks how a call went.
+
+        Example: `if cache.get(key): return`, with a later `cache.set(key, 1)`.
+        """
+        # `execute` also runs queries.
         is_result_of_write = any(has_verb("writes", call.name) and "exec" not in call.name.lower() for call in calls)
-        if is_result_of_write or is_failure(test, self.trace) or not markers_of(lookups, self.trace):
-            return 0
-        # Going ahead only if a record exists is more likely a null check.
+        if is_result_of_write or is_failure(test, self.trace):
+            return False
+        return bool(markers_of(lookups, self.trace))
+
+    def _may_be_null_check(self, test: Term) -> bool:
+        """Return whether the writes only go ahead if a record exists, which is more likely a null check.
+
+        Example: `if not order: return` after `order = orders.find(id)`.
+        """
         goes_ahead_if_true = all(possible_results(write, self.trace, [test]) == {1} for write in self.writes)
-        return 1 if goes_ahead_if_true and test.kind != "operation" else 2
+        return goes_ahead_if_true and test.kind != "operation"
+
+
+def _may_reject_duplicate(call: Term) -> bool:
+    return has_verb("inserts", call.name) or is_claim(call)

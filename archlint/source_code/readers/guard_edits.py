@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 
 from archlint.source_code.readers.checks import DuplicateCheck, possible_results
 from archlint.source_code.readers.marker_edits import marker_faults
@@ -18,7 +18,7 @@ from archlint.source_code.readers.markers import (
 from archlint.source_code.readers.matching import TracePair, terms_in
 from archlint.source_code.readers.outcomes import EditOutcome, Happening, Standing, worst_of
 from archlint.source_code.readers.stability import changing_terms
-from archlint.source_code.tracing.terms import CALLS, SETUP, Term
+from archlint.source_code.tracing.terms import CALLS, SETUP, CodeLine, Term
 from archlint.source_code.tracing.trace import CodeTrace, Step, is_error
 from archlint.source_code.vocabulary import has_part, has_verb, has_word, words_in
 
@@ -55,30 +55,53 @@ class GuardEdit:
         return possible_results(new, self._head, tests) <= possible_results(old, self._base, tests)
 
     def _faults_of_writes(self) -> Iterator[EditOutcome]:
+        """Yield the faults of the writes that the head keeps, removes and adds, in that order."""
+        main = self._main_writes()
+        yield from self._faults_of_kept_writes(main)
+        added = list(filter(may_write, self._pair.added))
+        gone = [write for write in main if not self._pair.successor(write)]
+        if gone == main and (self._missing or not added):
+            yield self._doubt(Happening.CALL_GONE)
+        yield from self._faults_of_added_writes(added, main, is_any_gone=bool(gone))
+
+    def _main_writes(self) -> list[Step]:
+        """Return the writes that the check is most likely to be for."""
         check = self._check
-        main = [write for write in check.writes if check.weight(write) == check.weight(check.writes[0])]
-        for write in check.writes:
+        return [write for write in check.writes if check.weight(write) == check.weight(check.writes[0])]
+
+    def _faults_of_kept_writes(self, main: Sequence[Step]) -> Iterator[EditOutcome]:
+        for write in self._check.writes:
             new = self._pair.successor(write)
-            if new and not self._is_protected(new, write):
+            if new is None:
+                continue
+            if not self._is_protected(new, write):
                 yield self._unprotected(new, is_main=self._is_certainly_needed(write, main))
-            elif new and write in main:
+            elif write in main:
                 if not _locks(write, self._base) <= _locks(new, self._head):
                     yield self._doubt(Happening.LOCK, new.term)
                 elif _selectors(write, self._base) != _selectors(new, self._head):
                     yield self._doubt(Happening.BYPASS, new.term)
-        added = [step for step in self._pair.added if may_write(step)]
-        gone = [write for write in main if not self._pair.successor(write)]
-        if gone == main and (self._missing or not added):
-            yield self._doubt(Happening.CALL_GONE)
+
+    def _faults_of_added_writes(
+        self, added: Sequence[Step], main: Sequence[Step], *, is_any_gone: bool
+    ) -> Iterator[EditOutcome]:
+        """Yield a fault for each added write that the check doesn't prevent, and that may do a main write's work.
+
+        Example: a second `gateway.charge(order)`, added after the `if` block that holds the first.
+        """
         stores = {store_of(write.term) for write in main}
         for step in added:
             if self._missing or self._is_protected(step, main[0]):
                 continue
-            originals = [write for write in main if step in self._pair.copies(write)]
+            originals = self._originals_of(step, main)
             if any(self._pair.is_same_call(write, step) for write in originals):
                 yield self._found(Standing.BROKEN, Happening.BYPASS, [step.term])
-            elif originals or gone or (store_of(step.term) in stores and has_verb("writes", step.term.name)):
+            elif originals or is_any_gone or _writes_to_any(step.term, stores):
                 yield self._doubt(Happening.NEW_CALL, step.term)
+
+    def _originals_of(self, added: Step, writes: Sequence[Step]) -> list[Step]:
+        """Return the writes whose method an added step calls once more."""
+        return [write for write in writes if added in self._pair.copies(write)]
 
     def _is_certainly_needed(self, write: Step, main: Sequence[Step]) -> bool:
         """Return whether the check is for this step. A guess only counts if no other candidate stays protected."""
@@ -116,7 +139,10 @@ class GuardEdit:
         return sum(meaning_of(test) in meanings for test in self._base.tests) > len(self._kept)
 
     def _is_error_of_claim(self, test: Term) -> bool:
-        """Return whether a test only asks if an unchanged claim failed, which says nothing about duplicates."""
+        """Return whether a test only asks if an unchanged claim failed, which says nothing about duplicates.
+
+        Example: `if err != nil` after `ok, err := rdb.SetNX(ctx, key, 1, ttl).Result()`.
+        """
         claims = {term.spelling for term in self._check.lookups if is_claim(term)}
         was_error = any(is_error(old, self._base) for old in self._check.tests)
         return is_error(test, self._head) and not was_error and any(term.spelling in claims for term in test.chain())
@@ -149,30 +175,76 @@ class GuardEdit:
         return found
 
     def _with_other_lookup(self, tests: Sequence[Term]) -> EditOutcome:
+        """Return the outcome for new tests in place of the check's. Unless one is a known mistake, it is unknown."""
         lookups = [term for test in tests for term in lookup_terms(test, self._head)]
         calls = [term for term in lookups if term.kind == "call" and SETUP not in term.scopes]
         place = self._head.line_testing(tests)
-        if not any(_changing_keys(self._check.lookups, self._base)):
-            for term, happening in _changing_keys(calls, self._head):
-                return EditOutcome(Standing.BROKEN, happening, place, [term.place])
+        if fault := self._fault_of_changing_key(calls, place):
+            return fault
+        if fault := self._fault_of_lost_row_lock(lookups, calls, place):
+            return fault
+        if fault := self._fault_of_lost_claim(tests, calls, place):
+            return fault
+        arguments = (argument for call in calls for argument in call.arguments)
+        terms = [*lookups, *terms_in(arguments)]
+        return EditOutcome(Standing.UNKNOWN, Happening.LOOKUP, place, self._head.lines_of(terms), terms)
+
+    def _fault_of_changing_key(self, calls: Sequence[Term], place: CodeLine | None) -> EditOutcome | None:
+        """Return a fault if the lookup's key was stable, and now differs each time.
+
+        Example: `cache.get(f"paid:{order.id}:{time.time()}")` in place of `cache.get(f"paid:{order.id}")`.
+        """
+        if any(_changing_keys(self._check.lookups, self._base)):
+            return None
+        for term, happening in _changing_keys(calls, self._head):
+            return EditOutcome(Standing.BROKEN, happening, place, [term.place])
+        return None
+
+    def _fault_of_lost_row_lock(
+        self, lookups: Sequence[Term], calls: Sequence[Term], place: CodeLine | None
+    ) -> EditOutcome | None:
+        """Return a fault if the lookup no longer locks its row, and no added step may do so.
+
+        Example: `Order.objects.get(id=id)` in place of `Order.objects.select_for_update().get(id=id)`.
+        """
         is_unlocked = any(map(locks_row, self._check.lookups)) and not any(map(locks_row, lookups))
         if is_unlocked and calls and not self._pair.added:
             return EditOutcome(Standing.BROKEN, Happening.NOT_ATOMIC, place, [calls[0].place])
+        return None
+
+    def _fault_of_lost_claim(
+        self, tests: Sequence[Term], calls: Sequence[Term], place: CodeLine | None
+    ) -> EditOutcome | None:
+        """Return a fault if a claim's flag is no longer tested, or if a plain access has replaced the claim.
+
+        Example: `redis.get(key)` in place of `redis.set(key, 1, nx=True)`.
+        """
         claim = next(filter(is_claim, self._check.lookups), None)
-        if claim and all(self._is_record_of(claim, test) for test in tests):
+        if claim is None:
+            return None
+        if all(self._is_record_of(claim, test) for test in tests):
             return EditOutcome(Standing.BROKEN, Happening.NO_CHECK, place, [place] if place else [])
-        may_raise = any(
-            is_failure(test, self._head) or test.kind == "raises" for test in tests if test.kind != "member"
-        )
-        if claim and not may_raise and not any(map(is_claim, (*calls, *(step.term for step in self._pair.added)))):
-            for call in calls:
-                if store_of(call) == store_of(claim) and _is_plain_access(call, claim):
-                    return EditOutcome(Standing.BROKEN, Happening.NOT_ATOMIC, place, [call.place])
-        terms = [*lookups, *terms_in(argument for call in calls for argument in call.arguments)]
-        return EditOutcome(Standing.UNKNOWN, Happening.LOOKUP, place, self._head.lines_of(terms), terms)
+        if self._may_still_claim(tests, calls):
+            return None
+        for call in calls:
+            if store_of(call) == store_of(claim) and _is_plain_access(call, claim):
+                return EditOutcome(Standing.BROKEN, Happening.NOT_ATOMIC, place, [call.place])
+        return None
+
+    def _may_still_claim(self, tests: Sequence[Term], calls: Sequence[Term]) -> bool:
+        """Return whether the head tests for an error, which a duplicate may raise, or has another claim."""
+        for test in tests:
+            is_about_error = is_failure(test, self._head) or test.kind == "raises"
+            if is_about_error and test.kind != "member":
+                return True
+        added = [step.term for step in self._pair.added]
+        return any(map(is_claim, (*calls, *added)))
 
     def _is_record_of(self, claim: Term, test: Term) -> bool:
-        """Return whether a test is on what a claim always returns, and not on the count or flag that comes with it."""
+        """Return whether a test is on what a claim always returns, and not on the count or flag that comes with it.
+
+        Example: `if row:` in place of `if created:`, after `row, created = Receipt.objects.get_or_create(id=id)`.
+        """
         tested = {old.name for old in self._check.tests if old.kind == "member" and old.receiver is claim}
         if test.name == "0":
             return "1" in tested and test.receiver.spelling == claim.spelling
@@ -188,7 +260,10 @@ class GuardEdit:
         return self._doubt(Happening.LOCK, query.term)
 
     def _expects_another_type(self, old: Term, new: Term) -> bool:
-        """Return whether a result is now compared with what it may never be, as a flag is with null."""
+        """Return whether a result is now compared with what it may never be, as a flag is with null.
+
+        Example: `redis.exists(key) is not None` in place of `redis.exists(key)`.
+        """
         empty_values = {"null", "false", "0"}
         before = self._base.compared_with[old] & empty_values
         added = (self._head.compared_with[new] & empty_values) - before
@@ -230,12 +305,33 @@ def _selectors(write: Step, trace: CodeTrace) -> set[int]:
     return {meaning_of(test) for choice in choices for test in trace.tests_in(choice.condition)}
 
 
+def _writes_to_any(call: Term, stores: Container[object]) -> bool:
+    return store_of(call) in stores and has_verb("writes", call.name)
+
+
 def _locks(step: Step, trace: CodeTrace) -> set[str]:
-    """Return the words of the locks and transactions around a step, or taken before it."""
-    taken = (other.term for other in trace.steps[: step.order] if other.is_statement)
-    names = [term.name for term in taken if all(part.kind != "callback" for part in term.parts)]
-    names += (term.name for scope in step.term.scopes for term in scope.chain())
-    return {word for name in names if has_word("lock", name) for word in words_in(name) if has_word("lock", word)}
+    """Return the words of the locks and transactions around a step, or taken before it.
+
+    Example: "transaction" and "atomic" inside `with transaction.atomic():`, and "lock" after `order.lock()`.
+    """
+    names = _names_of_statements_before(step, trace)
+    for scope in step.term.scopes:
+        names += (term.name for term in scope.chain())
+    words: set[str] = set()
+    for name in names:
+        if has_word("lock", name):
+            words.update(word for word in words_in(name) if has_word("lock", word))
+    return words
+
+
+def _names_of_statements_before(step: Step, trace: CodeTrace) -> list[str]:
+    names = []
+    for earlier in trace.steps[: step.order]:
+        # A lock that is given a callback is only held inside it.
+        has_callback = any(part.kind == "callback" for part in earlier.term.parts)
+        if earlier.is_statement and not has_callback:
+            names.append(earlier.term.name)
+    return names
 
 
 def _changing_keys(calls: Sequence[Term], trace: CodeTrace) -> Iterator[tuple[Term, Happening]]:

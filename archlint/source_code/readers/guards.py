@@ -15,26 +15,71 @@ from archlint.source_code.tracing.trace import CodeTrace, Step
 
 
 def read_guards(trace: CodeTrace, cited: Container[CodeLine] | None) -> list[GuardReading]:
-    """Return the check whose branch or lookup is on the cited lines."""
+    """Return the check whose branch or lookup is on the cited lines. Without lines, return each recognisable check.
+
+    Example: the branch `if seen: return`, or its lookup `seen = cache.get(key)`.
+    """
     if cited is None:
-        tested = dict.fromkeys(tuple(trace.tests_in(branch.condition)) for branch in trace.branches)
-        checks = (check_with(tests, trace) for tests in tested)
-        return [GuardReading(check) for check in checks if check and check.clarity]
-    branches = [branch for branch in trace.branches if any(line in cited for line in branch.lines)]
-    check = check_with([test for branch in branches for test in trace.tests_in(branch.condition)], trace)
-    if check and check.clarity:
-        return [GuardReading(check)]
-    tests = [test for test in trace.tests if any(line in cited for line in _lines_of_lookup(test, trace))]
+        return _recognisable_guards(trace)
+    by_branch = check_with(_tests_of_cited_branches(trace, cited), trace)
+    if by_branch and by_branch.clarity:
+        return [GuardReading(by_branch)]
+    tests = _tests_of_cited_lookups(trace, cited) + _tests_of_cited_helper_results(trace, cited)
+    if not tests:
+        tests = _tests_inside_cited_helpers(trace, cited)
+    by_lookup = check_with(tests, trace)
+    # The result of an ordinary call is tested too, so a cited lookup must look like one.
+    if by_lookup and by_lookup.clarity:
+        return [GuardReading(by_lookup)]
+    return [GuardReading(by_branch)] if by_branch else []
+
+
+def _recognisable_guards(trace: CodeTrace) -> list[GuardReading]:
+    distinct_tests = dict.fromkeys(tuple(trace.tests_in(branch.condition)) for branch in trace.branches)
+    readings = []
+    for tests in distinct_tests:
+        check = check_with(tests, trace)
+        if check and check.clarity:
+            readings.append(GuardReading(check))
+    return readings
+
+
+def _tests_of_cited_branches(trace: CodeTrace, cited: Container[CodeLine]) -> list[Term]:
+    tests = []
+    for branch in trace.branches:
+        if _is_any_cited(branch.lines, cited):
+            tests += trace.tests_in(branch.condition)
+    return tests
+
+
+def _tests_of_cited_lookups(trace: CodeTrace, cited: Container[CodeLine]) -> list[Term]:
+    return [test for test in trace.tests if _is_any_cited(_lines_of_lookup(test, trace), cited)]
+
+
+def _tests_of_cited_helper_results(trace: CodeTrace, cited: Container[CodeLine]) -> list[Term]:
+    """Return the tests that decide whether the result of a helper on a cited line is true."""
+    tests = []
     for value, line in trace.helper_results:
         if line in cited:
-            tests += trace.tests_in(trace.truth(value.parts[0] if value.kind == "pending" else value))
-    for branch in () if tests else trace.branches:  # a helper that raises, or that runs a block
-        if any(line in cited for line in branch.calls):
+            result = value.parts[0] if value.kind == "pending" else value
+            tests += trace.tests_in(trace.truth(result))
+    return tests
+
+
+def _tests_inside_cited_helpers(trace: CodeTrace, cited: Container[CodeLine]) -> list[Term]:
+    """Return the tests in the helpers that the cited lines call, such as one that raises or that runs a block.
+
+    Example: the `if` in the body of `ensure_unpaid`, where `ensure_unpaid(order)` is cited.
+    """
+    tests = []
+    for branch in trace.branches:
+        if _is_any_cited(branch.calls, cited):
             tests += trace.tests_in(branch.condition)
-    # The result of an ordinary call is tested too, so a cited lookup must look like one.
-    by_lookup = check_with(tests, trace)
-    check = by_lookup if by_lookup and by_lookup.clarity else check
-    return [GuardReading(check)] if check else []
+    return tests
+
+
+def _is_any_cited(lines: Sequence[CodeLine], cited: Container[CodeLine]) -> bool:
+    return any(line in cited for line in lines)
 
 
 def _lines_of_lookup(test: Term, trace: CodeTrace) -> list[CodeLine]:

@@ -21,7 +21,10 @@ _FILLERS = frozenset({"is", "has", "get", "set", "at", "was", "by", "id", "as", 
 
 
 def lookup_terms(test: Term, trace: CodeTrace) -> list[Term]:
-    """Return what a test examines: its operands and their receivers, but not the arguments of a query."""
+    """Return what a test examines: its operands and their receivers, but not the arguments of a query.
+
+    Example: `cache.get(key)` and `cache`, but not `key`, in `if cache.get(key):`.
+    """
 
     def parts_of(term: Term) -> Sequence[Term]:
         if term.kind == "raises":
@@ -82,7 +85,10 @@ def locks_row(term: Term) -> bool:
 
 
 def _is_conditional_update(call: Term) -> bool:
-    """Return whether an update selects its rows by a field that it sets."""
+    """Return whether an update selects its rows by a field that it sets.
+
+    Example: `UPDATE orders SET paid = true WHERE id = ? AND paid = false`.
+    """
     for option in _options_of(call):
         if option.kind == "text" and (update := _UPDATE.search(option.name[:_MAX_SQL_LENGTH])):
             return not set(re.findall(r"\b(\w+)\s*=", update[1])).isdisjoint(re.findall(r"\w+", update[2]))
@@ -108,23 +114,56 @@ def _options_of(call: Term) -> Iterator[Term]:
 
 @trace_cache(8192)
 def may_write(step: Step) -> bool:
-    """Return whether a step may have a lasting effect."""
+    """Return whether a step may have a lasting effect.
+
+    Example: `orders.save(order)` or `mailer.welcome(user)`, but not `orders.find(id)` or `res.send(body)`.
+    """
     call = step.term
-    if call.kind != "call" or SETUP in call.scopes or is_computing(call) or has_word("wrapper", call.name):
+    if call.kind != "call" or SETUP in call.scopes:
         return False
-    if call.receiver.kind == "collection" and SETUP not in call.receiver.scopes:
+    if _is_local(call) or _is_response(call):
         return False
-    if has_verb("responds", call.name) or any(is_named("response", term.name) for term in call.receiver.chain()):
-        return False
-    if is_claim(call) or (has_verb("writes", call.name) and not is_building(call)):
+    if _is_known_write(call):
         return True
-    if call.name in ("fetch", "New") and is_sending(call) and (call.name == "New" or call.receiver is NOTHING):
+    return _is_used_as_write(step)
+
+
+def _is_local(call: Term) -> bool:
+    """Return whether a call only computes a value, wraps other code, or works on a collection that the code made.
+
+    Example: `json.dumps(order)`, `db.transaction(callback)`, or `ids.add(id)` after `ids = {first_id}`.
+    """
+    if is_computing(call) or has_word("wrapper", call.name):
         return True
+    return call.receiver.kind == "collection" and SETUP not in call.receiver.scopes
+
+
+def _is_response(call: Term) -> bool:
+    """Return whether a call answers a request or ends a delivery, as `res.send(body)` and `message.ack()` do."""
+    return has_verb("responds", call.name) or any(is_named("response", term.name) for term in call.receiver.chain())
+
+
+def _is_known_write(call: Term) -> bool:
+    """Return whether a call is a claim, has a verb that writes, or is a request that may write."""
+    if is_claim(call):
+        return True
+    if has_verb("writes", call.name) and not is_building(call):
+        return True
+    # JavaScript's `fetch(url)`, unlike `cache.fetch(key)`, and Go's `refund.New(params)`.
+    is_global_fetch = call.name == "fetch" and call.receiver is NOTHING
+    return (is_global_fetch or call.name == "New") and is_sending(call)
+
+
+def _is_used_as_write(step: Step) -> bool:
+    """Return whether a call that is no known write may be one, because it has arguments or its result isn't used."""
+    call = step.term
     if step.is_statement and call.arguments and has_verb("loads", call.name):
         return True  # `loadFunds(...)` is no read, because its result isn't used
     if has_verb("reads", call.name) or call.name.endswith("?"):
         return False
-    return step.is_statement or (bool(call.arguments) and not is_building(call))
+    if step.is_statement:
+        return True
+    return bool(call.arguments) and not is_building(call)
 
 
 def store_of(term: Term) -> object:
@@ -150,31 +189,79 @@ def markers_of(lookups: Sequence[Term], trace: CodeTrace, *, may_guess: bool = T
     """Return the steps that write to what the lookups read: the same store, or the field that is tested.
 
     Failing that, it may guess from a verb such as `mark`.
+
+    Example: `cache.set(key, 1)` for `cache.get(key)`, and `order.paid = True` for `order.paid`.
     """
     spend(len(trace.steps))
-    queries = [term for term in lookups if term.kind in ("call", "index") and SETUP not in term.scopes]
-    inner = {term.receiver for term in lookups if term.name != "count"}
-    fields = [
-        term
-        for term in lookups
-        if term.kind == "member" and term not in inner and term.name != "Result" and not term.name.isdigit()
-    ]
-    fields = [field for field in fields if not has_verb("reads", field.name) or len(words_in(field.name)) > 1]
-    named = [*fields, *(query for query in queries if query.receiver in (NOTHING, SELF))]
-    topics = [words for term in named if (words := set(words_in(term.name)) - _FILLERS)]
-    stores = {store_of(query) for query in queries} - {None}
-    spellings = {term.spelling for term in lookups}
-    writes = [step for step in trace.steps if step.term.spelling not in spellings and step.term is not trace.result]
-    writes = [
-        step for step in writes if may_write(step) or (step.term.kind == "pair" and SETUP not in step.term.scopes)
-    ]
-    by_name = [step for step in writes if any(topic <= words for topic in topics for words in _names_set_by(step))]
+    queries = [term for term in lookups if _is_query(term)]
+    topics = _topics_of(lookups, queries)
+    stores = set(map(store_of, queries)) - {None}
+    writes = _possible_markers(lookups, trace)
+    by_name = [step for step in writes if _sets_any_topic(step, topics)]
     in_store = [step for step in writes if _is_in_store(step, stores)]
-    return by_name or in_store or [step for step in writes if may_guess and has_verb("marks", step.term.name)]
+    if by_name:
+        return by_name
+    if in_store:
+        return in_store
+    return _guessed_markers(writes) if may_guess else []
+
+
+def _is_query(term: Term) -> bool:
+    return term.kind in ("call", "index") and SETUP not in term.scopes
+
+
+def _topics_of(lookups: Sequence[Term], queries: Sequence[Term]) -> list[set[str]]:
+    """Return the telling words of each tested field, and of each query that has no store.
+
+    Example: "paid" for `order.is_paid`, and "sent" for `already_sent(id)`.
+    """
+    without_store = [query for query in queries if query.receiver in (NOTHING, SELF)]
+    named = [*_tested_fields(lookups), *without_store]
+    topics = [set(words_in(term.name)) - _FILLERS for term in named]
+    return [words for words in topics if words]
+
+
+def _tested_fields(lookups: Sequence[Term]) -> list[Term]:
+    """Return the fields at the end of each chain: `paid`, but not `invoice`, in `order.invoice.paid`."""
+    # A test of a field's size is a test of that field.
+    inner = {term.receiver for term in lookups if term.name != "count"}
+    return [term for term in lookups if term not in inner and _is_field(term)]
+
+
+def _is_field(term: Term) -> bool:
+    """Return whether a term is a record's field, unlike `task.Result`, `row[0]` or `rows.first`."""
+    if term.kind != "member" or term.name == "Result" or term.name.isdigit():
+        return False
+    return not has_verb("reads", term.name) or len(words_in(term.name)) > 1
+
+
+def _possible_markers(lookups: Sequence[Term], trace: CodeTrace) -> list[Step]:
+    """Return the steps that may write or that assign a member, other than the lookups and the trace's result."""
+    spellings = {term.spelling for term in lookups}
+    steps = []
+    for step in trace.steps:
+        if step.term.spelling in spellings or step.term is trace.result:
+            continue
+        is_assignment = step.term.kind == "pair" and SETUP not in step.term.scopes
+        if may_write(step) or is_assignment:
+            steps.append(step)
+    return steps
+
+
+def _sets_any_topic(step: Step, topics: Sequence[set[str]]) -> bool:
+    """Return whether a step's name, or a text that it is given, has all the words of a topic: `mark_paid(order)`."""
+    return any(topic <= words for topic in topics for words in _names_set_by(step))
+
+
+def _guessed_markers(writes: Sequence[Step]) -> list[Step]:
+    return [step for step in writes if has_verb("marks", step.term.name)]
 
 
 def commits(step: Step, marker: Step) -> bool:
-    """Return whether a step saves the object or the session that a marker was added to."""
+    """Return whether a step saves the object or the session that a marker was added to.
+
+    Example: `order.save()` after `order.paid = True`, or `session.commit()` after `session.add(receipt)`.
+    """
     if step.order <= marker.order or not has_verb("commits", step.term.name):
         return False
     owners = {owner.identity for owner in marker.owner.chain()}
