@@ -88,9 +88,15 @@ class Verifier:
 
     def unread_users(self, query: CodeQuery) -> list[CodeDefinition]:
         """Return the edited definitions that mention a cited constant, but in which no reader found it."""
-        followed = {definition for reading in self.read(query) for definition in reading.trace.followed}
-        users = (user for home in self.homes(query) if not home.is_function for user in self._users(home))
-        return [user for user in users if user not in followed and self._is_edited(user)]
+        followed: set[CodeDefinition] = set()
+        for reading in self.read(query):
+            followed.update(reading.trace.followed)
+        unread: list[CodeDefinition] = []
+        for home in self.homes(query):
+            if home.is_function:
+                continue
+            unread += (user for user in self._users(home) if user not in followed and self._is_edited(user))
+        return unread
 
     def count_uses(self, query: CodeQuery) -> int:
         """Return how often the code mentions a cited constant, apart from its definition."""

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Container, Hashable, Iterator, Sequence
 
+from archlint.records import dataclass
 from archlint.source_code.readers.markers import is_claim, may_write, meaning_of
 from archlint.source_code.readers.matching import TracePair, paired, terms_in
 from archlint.source_code.readers.outcomes import CodeReading, EditOutcome, Happening, Standing
@@ -32,6 +33,7 @@ def looked_up_keys(queries: Sequence[Term]) -> list[Term]:
 
 
 def _is_connection(term: Term) -> bool:
+    """Return whether a term is named like a context or a connection, as `ctx` and `db_session` are."""
     last_word = "".join(words_in(term.name)[-1:])
     return is_named("cancellation", last_word) or is_named("connection", last_word)
 
@@ -86,15 +88,33 @@ def _deletions(keys: Container[int], trace: CodeTrace) -> list[Step]:
 
 def _new_writes_of_selected_fields(reading: CodeReading, pair: TracePair) -> list[Step]:
     """Return the added writes of a field by which the lookup selects, as `state` in `find(state: "open")`."""
-    lookups = (term for term in reading.terms if term.kind == "call")
-    filters = (term for lookup in lookups for term in terms_in(lookup.arguments) if term.kind == "pair")
-    fields = {property_name(term.label) for term in filters if term.parts[1].kind in LITERALS}
+    fields = _selected_fields(reading)
+    if not fields:
+        return []
+    return [step for step in pair.added if _may_store(step) and _sets_any_field(step, fields)]
 
-    def sets_field(step: Step) -> bool:
-        given = (step.term, *step.term.arguments, *(item for value in step.term.arguments for item in value.parts))
-        return any(term.kind == "pair" and property_name(term.label) in fields for term in given)
 
-    return [step for step in pair.added if _may_store(step) and sets_field(step)] if fields else []
+def _selected_fields(reading: CodeReading) -> set[str]:
+    """Return the names of the fields for which a reading's calls are given a literal."""
+    fields: set[str] = set()
+    for lookup in reading.terms:
+        if lookup.kind != "call":
+            continue
+        for term in terms_in(lookup.arguments):
+            if term.kind == "pair" and term.parts[1].kind in LITERALS:
+                fields.add(property_name(term.label))
+    return fields
+
+
+def _sets_any_field(step: Step, fields: Container[str]) -> bool:
+    """Return whether a step assigns one of the fields, or passes a value for it.
+
+    Examples: `order.state = "paid"`, `update(state="paid")` and `update({"state": "paid"})`.
+    """
+    terms = [step.term, *step.term.arguments]
+    for argument in step.term.arguments:
+        terms += argument.parts
+    return any(term.kind == "pair" and property_name(term.label) in fields for term in terms)
 
 
 def gets_any(keys: Sequence[Term], step: Step, trace: CodeTrace) -> bool:
@@ -155,24 +175,65 @@ def _edited_feeds(reading: CodeReading, write: Step, pair: TracePair) -> list[St
 
 
 def _feeds(ingredients: Sequence[Term], write: Step, trace: CodeTrace) -> list[Step]:
-    receivers = [term.receiver for term in ingredients if term.receiver not in (NOTHING, SELF)]
-    objects = {term.spelling for term in receivers if not _is_namespace(term, trace)}
-    # Any call may change a local buffer that it is given, but hardly a loaded record.
-    buffers = {term.spelling for term in receivers if term.kind in (*CALLS, "collection") and not is_stored(term)}
-    fields = {property_name(term.name) for term in ingredients if term.kind == "member"}
-    calls = (step for step in trace.steps[: write.order] if step.term.kind == "call" and SETUP not in step.term.scopes)
+    """Return the calls before a write that may change a key's ingredients, and that are none themselves.
+
+    Example: `order.assign_reference(sequence)`, if the key is `order.reference`.
+    """
+    sources = _key_sources(ingredients, trace)
     explained = {term.spelling for term in ingredients}
-    calls = (step for step in calls if step.term.spelling not in explained)
-    changing = (step for step in calls if step.is_statement or has_verb("appends", step.term.name))
-    return [
-        step
-        for step in changing
-        if (step.owner.spelling in objects or not buffers.isdisjoint(term.spelling for term in step.term.arguments))
-        and not _spares(fields, step.term)
-    ]
+    feeds: list[Step] = []
+    for step in trace.steps[: write.order]:
+        if not _is_call_for_effect(step) or step.term.spelling in explained:
+            continue
+        if _may_change(sources, step):
+            feeds.append(step)
+    return feeds
+
+
+@dataclass(frozen=True, slots=True)
+class _KeySources:
+    """The spellings of the `objects` and local `buffers` that a key is read from, and the names of its `fields`."""
+
+    objects: set[int]
+    buffers: set[int]
+    fields: set[str]
+
+
+def _key_sources(ingredients: Sequence[Term], trace: CodeTrace) -> _KeySources:
+    objects: set[int] = set()
+    buffers: set[int] = set()
+    for ingredient in ingredients:
+        owner = ingredient.receiver
+        if owner in (NOTHING, SELF):
+            continue
+        if not _is_namespace(owner, trace):
+            objects.add(owner.spelling)
+        # Any call may change a local buffer that it is given, but hardly a loaded record.
+        if owner.kind in (*CALLS, "collection") and not is_stored(owner):
+            buffers.add(owner.spelling)
+    fields = {property_name(term.name) for term in ingredients if term.kind == "member"}
+    return _KeySources(objects, buffers, fields)
+
+
+def _is_call_for_effect(step: Step) -> bool:
+    """Return whether a step is a call outside the setup that appends something, or whose result isn't used."""
+    if step.term.kind != "call" or SETUP in step.term.scopes:
+        return False
+    return step.is_statement or has_verb("appends", step.term.name)
+
+
+def _may_change(sources: _KeySources, call: Step) -> bool:
+    """Return whether a call may change a key's object as its method, or a buffer that it is given.
+
+    Example of the latter: `fill(buffer, order)` after `buffer = StringIO()`, if the key is `buffer.getvalue()`.
+    """
+    is_on_object = call.owner.spelling in sources.objects
+    gets_buffer = any(argument.spelling in sources.buffers for argument in call.term.arguments)
+    return (is_on_object or gets_buffer) and not _spares(sources.fields, call.term)
 
 
 def _is_namespace(term: Term, trace: CodeTrace) -> bool:
+    """Return whether a term is a class or an imported name, as `hashlib` in `hashlib.sha256(body)` is."""
     *_, root = term.chain()
     return (
         root.kind == "name"

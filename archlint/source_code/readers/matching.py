@@ -17,6 +17,7 @@ from archlint.source_code.vocabulary import has_verb, has_word, is_named, plain
 
 _MAX_COMPARED_TERMS = 80
 _MAX_NAMESAKES = 60
+_UNRESOLVED_KINDS = ("name", "input", "member", "call", "new")
 
 
 class TracePair:
@@ -85,7 +86,10 @@ class TracePair:
         return worst_of(outcomes)
 
     def _new_helpers_on(self, call: Step) -> list[Term]:
-        """Return the new, unknown functions that get a call's request or options before it, and may change them."""
+        """Return the new, unknown functions that get a call's request or options before it, and may change them.
+
+        Example: `adjust(headers)` between `headers = {...}` and `post(url, headers=headers)`.
+        """
         carriers = call.term.walk(self._carriers_in)
         objects = {
             term for term in carriers if term.kind == "collection" or (term.kind in CALLS and term in self.head.changes)
@@ -102,31 +106,49 @@ class TracePair:
 
     def new_helpers(self) -> list[Term]:
         """Return the added calls of unknown code that may do anything: plain functions, and calls for their effect."""
-        calls = (step for step in self.added if step.term.kind == "call" and not is_computing(step.term))
-        own = (step.term for step in calls if step.owner in (NOTHING, SELF) or step.is_statement)
-        return [term for term in own if plain(term.name) not in self._base_names]
+        return [step.term for step in self.added if _may_do_anything(step) and self._has_new_name(step.term)]
 
     def without_value(self, step: Step, signs: Sequence[str], happening: Happening) -> EditOutcome:
         """Return the outcome for a call that has lost a value, which is certain unless new code may provide it."""
+        # These are the terms that may bring a value to the call. The walk starts with the call itself.
         carriers = list(step.term.walk(self._carriers_in))[1:]
-        unknown = (term for term in carriers if term.kind in ("name", "input", "member", "call", "new"))
-        new = [term for term in unknown if plain(term.name) not in self._base_names]
-        harmless = {owner for term in carriers if is_named("empty option", term.name) for owner in term.chain()}
-        harmless.update(inner for term in carriers if quantity_of(term) for inner in term.walk())
+        new = [term for term in carriers if term.kind in _UNRESOLVED_KINDS and self._has_new_name(term)]
+        harmless = _harmless_terms(carriers)
         doubts = [term for term in new if term not in harmless and _may_be_options(term)]
-        objects = {term.identity for term in carriers if term.kind not in LITERALS}
-        wrappers = {scope.place for scope in step.term.scopes}
-        for helper in self.new_helpers():
-            is_given_request = any(argument.identity in objects for argument in helper.arguments)
-            if helper.place in wrappers or (is_given_request and helper is not step.term and helper not in carriers):
-                doubts.append(helper)
-        for added in self.added:  # such as a global default
-            is_setter = any(sign in plain(added.term.label) for sign in signs) and added.term is not self.head.result
-            if is_setter and added.term not in carriers and not has_word("partial timeout", added.term.label):
-                doubts.append(added.term)
+        doubts += self._new_helpers_affecting(step, carriers)
+        doubts += self._new_setters(signs, carriers)
         if doubts:
             return EditOutcome(Standing.UNKNOWN, Happening.UNRESOLVED, None, [step.term.place], [*doubts, *new])
         return EditOutcome(Standing.BROKEN, happening, None, [step.term.place], new)
+
+    def _new_helpers_affecting(self, call: Step, carriers: Sequence[Term]) -> Iterator[Term]:
+        """Yield the new helpers that wrap a call, or that get one of its objects in another statement.
+
+        Examples: `with limits():` around the call, and `configure(request)` before `client.send(request)`.
+        """
+        objects = {term.identity for term in carriers if term.kind not in LITERALS}
+        wrappers = {scope.place for scope in call.term.scopes}
+        for helper in self.new_helpers():
+            is_given_request = any(argument.identity in objects for argument in helper.arguments)
+            is_part_of_call = helper is call.term or helper in carriers
+            if helper.place in wrappers or (is_given_request and not is_part_of_call):
+                yield helper
+
+    def _new_setters(self, signs: Sequence[str], carriers: Sequence[Term]) -> Iterator[Term]:
+        """Yield the added steps outside a call that are named like its value, such as a global default.
+
+        Example: `socket.setdefaulttimeout(5)`, for the sign "timeout".
+        """
+        for step in self.added:
+            term = step.term
+            if term is self.head.result or term in carriers:
+                continue
+            has_sign = any(sign in plain(term.label) for sign in signs)
+            if has_sign and not has_word("partial timeout", term.label):
+                yield term
+
+    def _has_new_name(self, term: Term) -> bool:
+        return plain(term.name) not in self._base_names
 
     def _carriers_in(self, term: Term) -> Iterator[Term]:
         if term.kind == "pair":
@@ -142,8 +164,35 @@ class TracePair:
         return {plain(term.name) for term in all_terms(self.base)}
 
 
+def _may_do_anything(step: Step) -> bool:
+    """Return whether a step calls a plain function or an own method, or ignores its result, and isn't a computation.
+
+    Examples: `options = configure(client)` and `client.configure(options)`, but not `digest = sha256(body)`.
+    """
+    if step.term.kind != "call" or is_computing(step.term):
+        return False
+    return step.owner in (NOTHING, SELF) or step.is_statement
+
+
+def _harmless_terms(carriers: Sequence[Term]) -> set[Term]:
+    """Return the terms that can't hide a value: those of empty options, and of known numbers.
+
+    Examples: `context.Background()` and `Duration.ofSeconds(5)`.
+    """
+    harmless: set[Term] = set()
+    for term in carriers:
+        if is_named("empty option", term.name):
+            harmless.update(term.chain())
+        if quantity_of(term):
+            harmless.update(term.walk())
+    return harmless
+
+
 def _may_be_options(term: Term) -> bool:
-    """Return whether a new term may be a client or its options, rather than a step of a builder or a record's field."""
+    """Return whether a new term may be a client or its options, rather than a step of a builder or a record's field.
+
+    Examples: `defaults` and `config.options`, but not `order.total`.
+    """
     if term.kind == "new":
         return has_word("middleware", term.name)
     return term.receiver in (NOTHING, SELF) or has_word("options", term.name) or has_word("middleware", term.name)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Callable, Container, Iterator, Sequence
 
 from archlint.knowledge.languages import TIME_SCALES
 from archlint.records import dataclass, replace
@@ -45,37 +45,60 @@ class NumberReader:
     may_differ: bool = False
 
     def __call__(self, trace: CodeTrace, cited: Container[CodeLine] | None) -> list[NumberReading]:
-        def is_cited(passed: PassedValue) -> bool:
-            if quantity_of(passed.value) is None or is_operand(passed, trace):
-                return False
-            lines = (*trace.lines_of([passed.holder, *passed.value.walk()]), *trace.uses.get(passed.value, ()))
-            return cited is None or any(line in cited for line in lines)
-
-        def read(*, needs_sign: bool, needs_value: bool) -> list[NumberReading]:
-            def is_wanted(passed: PassedValue) -> bool:
-                has_name = not needs_sign or self.has_sign(passed, trace)
-                return has_name and is_cited(passed) and (not needs_value or bool(self.conversion(passed, trace)))
-
-            bounds = [(step, [passed]) for step, passed in bounds_in(trace) if is_wanted(passed)]
-            # A count of attempts belongs to its decorator or wrapper, whichever calls are inside.
-            wrappers = [] if self.is_duration else wrappers_with(is_wanted, trace)
-            readings: list[NumberReading] = []
-            for step, values in bounds or wrappers or calls_reached(trace, is_wanted):
-                whole = [passed for passed in values if not part_bounded(passed)]
-                by_name = {passed.name: passed for passed in whole or values}
-                readings += (NumberReading(self, trace, step, passed) for passed in by_name.values())
-            return [reading for reading in readings if reading.is_in_effect]
-
-        readings = read(needs_sign=True, needs_value=True)
+        """Return the readings of the number on the `cited` lines, or anywhere in the trace if that is None."""
+        readings = self._read(trace, cited, needs_sign=True, needs_value=True)
         if not readings and self.may_differ:
-            others = read(needs_sign=True, needs_value=False)
-            readings = others if len({reading.number for reading in others}) == 1 else []
+            readings = self._read_by_name_alone(trace, cited)
         if not readings and cited is not None:
-            others = read(needs_sign=False, needs_value=True)
-            # Two equal numbers on a line, neither with a typical name, can't be told apart.
-            literals = {frozenset(term for term in reading.terms if term.kind == "number") for reading in others}
-            readings = others if len(literals) == 1 else []
+            readings = self._read_by_value_alone(trace, cited)
         return readings
+
+    def _read_by_name_alone(self, trace: CodeTrace, cited: Container[CodeLine] | None) -> list[NumberReading]:
+        """Return the readings of the numbers with a typical name, if they are all equal.
+
+        Example: the 10 of `post(url, timeout=10)`, although a timeout of 5 seconds is declared.
+        """
+        readings = self._read(trace, cited, needs_sign=True, needs_value=False)
+        numbers = {reading.number for reading in readings}
+        return readings if len(numbers) == 1 else []
+
+    def _read_by_value_alone(self, trace: CodeTrace, cited: Container[CodeLine]) -> list[NumberReading]:
+        """Return the readings of the declared number under any name, if they all come from the same literals.
+
+        Example: the 5 of `fetch(url, 5)`, if a timeout of 5 seconds is declared.
+        """
+        readings = self._read(trace, cited, needs_sign=False, needs_value=True)
+        literals: set[frozenset[Term]] = set()
+        for reading in readings:
+            literals.add(frozenset(term for term in reading.terms if term.kind == "number"))
+        # Two equal numbers on a line, neither with a typical name, can't be told apart.
+        return readings if len(literals) == 1 else []
+
+    def _read(
+        self, trace: CodeTrace, cited: Container[CodeLine] | None, *, needs_sign: bool, needs_value: bool
+    ) -> list[NumberReading]:
+        """Return the cited numbers that are in effect. They may need a typical name, the declared value, or both."""
+
+        def is_wanted(passed: PassedValue) -> bool:
+            if needs_sign and not self.has_sign(passed, trace):
+                return False
+            if not _is_cited_number(passed, trace, cited):
+                return False
+            return not needs_value or self.conversion(passed, trace) is not None
+
+        readings: list[NumberReading] = []
+        for step, values in self._steps_given(is_wanted, trace):
+            readings += (NumberReading(self, trace, step, passed) for passed in _last_of_each_name(values))
+        return [reading for reading in readings if reading.is_in_effect]
+
+    def _steps_given(
+        self, is_wanted: Callable[[PassedValue], bool], trace: CodeTrace
+    ) -> list[tuple[Step, list[PassedValue]]]:
+        """Return the steps that get wanted values, with those values: bounds, or else a wrapper, or else calls."""
+        bounds = [(step, [passed]) for step, passed in bounds_in(trace) if is_wanted(passed)]
+        # A count of attempts belongs to its decorator or wrapper, whichever calls are inside.
+        wrappers = [] if self.is_duration else wrappers_with(is_wanted, trace)
+        return bounds or wrappers or calls_reached(trace, is_wanted)
 
     def has_sign(self, passed: PassedValue, trace: CodeTrace) -> bool:
         names = [*passed.labels[-2:], *(name for name, _ in trace.variables.get(passed.value, ()))]
@@ -160,28 +183,44 @@ class NumberReading:
 
     def _rivals(self, step: Step, trace: CodeTrace) -> list[PassedValue]:
         """Return the values on a step that may set the same thing as this one."""
+        rivals = [passed for passed in values_reaching(step, trace) if self._is_rival(passed, step, trace)]
+        if not self.is_sent:
+            rivals = self._without_siblings(rivals)
+        return _without_wrapping_values(rivals, step, trace)
+
+    def _is_rival(self, passed: PassedValue, step: Step, trace: CodeTrace) -> bool:
+        """Return whether a value is named like this one, and has the same role.
+
+        Example: `timeout=5` has no rival in `connect_timeout=2`, or in `json={"timeout": 9}`.
+        """
         mine = self._passed
-        rivals = []
-        for passed in values_reaching(step, trace):
-            is_result = step.term is trace.result and len(passed.labels) == len(mine.labels) == 1
-            is_namesake = passed.name == mine.name and not (passed.name.isdigit() and passed.labels != mine.labels)
-            is_alike = is_namesake or is_result or self._reader.has_sign(passed, trace)
-            if is_alike and part_bounded(passed) == part_bounded(mine) and not is_operand(passed, trace):
-                rivals.append(passed)
-        rivals = [passed for passed in rivals if is_in_payload(passed) == is_in_payload(mine)]
-        if not self.is_sent:  # a mapping of settings may have a `timeout` for each of several clients
-            siblings = {passed.labels for passed in values_reaching(self.step, self.trace)} - {mine.labels}
-            rivals = [passed for passed in rivals if passed.labels not in siblings]
-            rivals = [passed for passed in rivals if passed.labels == mine.labels] or rivals
-        # Of `timeout=Timeout(5)` keep the 5, and of `WithTimeout(ctx, 5)` too.
-        parts = (passed for passed in values_reaching(step, trace) if part_bounded(passed))
-        holders = {passed.holder for passed in (*rivals, *parts) if is_known(passed.value)}
-        return [
-            passed
-            for passed in rivals
-            if is_known(passed.value)
-            or (passed.holder not in holders and holders.isdisjoint((*passed.value.chain(), *passed.value.parts)))
-        ]
+        if not self._has_similar_name(passed, step, trace):
+            return False
+        if part_bounded(passed) != part_bounded(mine) or is_operand(passed, trace):
+            return False
+        return is_in_payload(passed) == is_in_payload(mine)
+
+    def _has_similar_name(self, passed: PassedValue, step: Step, trace: CodeTrace) -> bool:
+        """Return whether a value has this one's name or a typical one, or is the result, whose name doesn't matter."""
+        mine = self._passed
+        # An item is named after its position, which says nothing about an item of another list.
+        is_in_other_list = passed.name.isdigit() and passed.labels != mine.labels
+        is_namesake = passed.name == mine.name and not is_in_other_list
+        is_result = step.term is trace.result and len(passed.labels) == len(mine.labels) == 1
+        return is_namesake or is_result or self._reader.has_sign(passed, trace)
+
+    def _without_siblings(self, rivals: list[PassedValue]) -> list[PassedValue]:
+        """Return the rivals at this one's path in a mapping, or else those at a path that the base doesn't have.
+
+        A mapping of settings may have a `timeout` for each of several clients.
+        Example: `{"mail": {"timeout": 5}, "search": {"timeout": 2}}`.
+        """
+        path = self._passed.labels
+        old_paths = {passed.labels for passed in values_reaching(self.step, self.trace)}
+        at_same_path = [passed for passed in rivals if passed.labels == path]
+        if at_same_path:
+            return at_same_path
+        return [passed for passed in rivals if passed.labels not in old_paths]
 
     def compare(self, head: CodeTrace) -> EditOutcome:
         if any(step is self.step and bound.labels == self._passed.labels for step, bound in bounds_in(self.trace)):
@@ -196,6 +235,7 @@ class NumberReading:
         return pair.compare_calls(self.step, step, lambda new: self._compare_step(new, pair))
 
     def _wraps(self, other: Step) -> bool:
+        """Return whether this number's step is a wrapper around another, as in `wait_for(fetch(url), 5)`."""
         wrapper = self.step.term
         is_given = is_named("takes a timeout", wrapper.name) and other.term in wrapper.arguments[:1]
         return (is_given and not quantity_of(other.term)) or wrapper in other.term.scopes
@@ -233,12 +273,18 @@ class NumberReading:
         return worst
 
     def _new_overrides(self, step: Step, pair: TracePair) -> Iterator[PassedValue]:
-        """Yield each other number that a new, later statement gives a setting with this one's name."""
-        later = (new for new in pair.added if new.order > step.order and not is_sending(new.term))
-        for passed in (passed for new in later for passed in values_reaching(new, pair.head)):
-            is_namesake = passed.name.endswith(self._passed.name) and passed.holder.place != step.term.place
-            if is_namesake and quantity_of(passed.value) not in (None, self._quantity):
-                yield passed
+        """Yield each other number that a new, later statement gives a setting with this one's name.
+
+        Example: the 60 of a new `client.timeout = 60` after `client = Client(timeout=5)`.
+        """
+        for added in pair.added:
+            if added.order <= step.order or is_sending(added.term):
+                continue
+            for passed in values_reaching(added, pair.head):
+                is_namesake = passed.name.endswith(self._passed.name)
+                is_on_other_line = passed.holder.place != step.term.place
+                if is_namesake and is_on_other_line and quantity_of(passed.value) not in (None, self._quantity):
+                    yield passed
 
     def _has_new_setter(self, pair: TracePair) -> bool:
         """Return whether the head passes this number to a new statement, such as `socket.settimeout(5)`."""
@@ -317,6 +363,38 @@ class NumberReading:
         # A constructor may use its argument at once, as one that opens a socket does.
         was_argument = any(mine.holder in step.term.arguments for step in self.trace.steps)
         return was_argument and is_attribute(passed, head)
+
+
+def _is_cited_number(passed: PassedValue, trace: CodeTrace, cited: Container[CodeLine] | None) -> bool:
+    """Return whether a value is a whole quantity that a cited line computes, names or uses. None cites all lines."""
+    if quantity_of(passed.value) is None or is_operand(passed, trace):
+        return False
+    lines = trace.lines_of([passed.holder, *passed.value.walk()])
+    lines += trace.uses.get(passed.value, ())
+    return cited is None or any(line in cited for line in lines)
+
+
+def _last_of_each_name(values: Sequence[PassedValue]) -> list[PassedValue]:
+    """Return the last value of each name. One such as `connect_timeout` only counts if none limits the whole call."""
+    whole = [passed for passed in values if not part_bounded(passed)]
+    by_name = {passed.name: passed for passed in whole or values}
+    return list(by_name.values())
+
+
+def _without_wrapping_values(rivals: Sequence[PassedValue], step: Step, trace: CodeTrace) -> list[PassedValue]:
+    """Return the rivals without the unknown values that only wrap a known one, or stand beside it.
+
+    Of `timeout=Timeout(5)` it keeps the 5, and of `WithTimeout(ctx, 5)` too.
+    """
+    partial = filter(part_bounded, values_reaching(step, trace))
+    holders = {passed.holder for passed in (*rivals, *partial) if is_known(passed.value)}
+    kept: list[PassedValue] = []
+    for passed in rivals:
+        is_beside_known = passed.holder in holders
+        wraps_known = not holders.isdisjoint((*passed.value.chain(), *passed.value.parts))
+        if is_known(passed.value) or not (is_beside_known or wraps_known):
+            kept.append(passed)
+    return kept
 
 
 def _converted(quantity: CodeQuantity, conversion: tuple[float, int]) -> float:

@@ -38,32 +38,19 @@ class CodeQuantity:
 def quantity_of(term: Term) -> CodeQuantity | None:
     """Return the term's value, or None if it isn't a known number."""
     if term.kind in ("number", "text"):
-        literal = _LITERAL.fullmatch(term.name.replace("_", "").lower())
-        has_unit = term.kind == "text" and term.name[-1:].isalpha()
-        return CodeQuantity(float(literal[1])) if literal and not has_unit else None
-    if term.kind == "call" and term.name.lower() in ("min", "max") and len(term.arguments) == 2:
+        return _literal_value(term)
+    if _is_min_or_max(term):
         return _calculated(Term("operation", term.name.lower(), term.arguments))
     if term.kind == "operation":
         return _calculated(term)
     if term.kind == "choice":
         return _chosen(term)
-    if term.kind == "input":
-        return _as_default(term.parts[0]) if term.parts else None
-    if (
-        term.kind == "call"
-        and term.name == "Add"
-        and len(term.arguments) == 1
-        and is_call_named("clock", term.receiver)
-    ):
-        return quantity_of(term.arguments[0])  # a deadline
+    if _is_deadline(term):
+        return quantity_of(term.arguments[0])
     if duration := _duration(term):
         return duration
-    if term.kind == "call" and len(term.arguments) > 1 and _reads_a_setting(term):
-        last = term.arguments[-1]
-        if last.kind == "pair":
-            return _as_default(last.parts[1]) if last.label == "default" else None
-        return _as_default(last.parts[0] if last.kind == "callback" else last)
-    return None
+    default = _default_of(term)
+    return None if default is None else _as_default(default)
 
 
 def alternatives_of(term: Term) -> Sequence[Term]:
@@ -75,7 +62,44 @@ def alternatives_of(term: Term) -> Sequence[Term]:
     return [Term(term.kind, term.name, [side if part is choice else part for part in term.parts]) for side in sides]
 
 
+def _literal_value(literal: Term) -> CodeQuantity | None:
+    """Return the value of `5_000`, `5L` or `"5"`. In a text such as `"5m"` the letter is a unit, so it has none."""
+    digits = _LITERAL.fullmatch(literal.name.replace("_", "").lower())
+    has_unit = literal.kind == "text" and literal.name[-1:].isalpha()
+    if digits is None or has_unit:
+        return None
+    return CodeQuantity(float(digits[1]))
+
+
+def _is_min_or_max(term: Term) -> bool:
+    return term.kind == "call" and term.name.lower() in ("min", "max") and len(term.arguments) == 2
+
+
+def _is_deadline(term: Term) -> bool:
+    """Return whether a term adds to the current time, as `time.Now().Add(5 * time.Second)` does."""
+    is_addition = term.kind == "call" and term.name == "Add" and len(term.arguments) == 1
+    return is_addition and is_call_named("clock", term.receiver)
+
+
+def _default_of(term: Term) -> Term | None:
+    """Return the default of a parameter, or of a call that reads a setting.
+
+    Examples: the 5 of `def send(timeout=5)`, `getenv("TIMEOUT", 5)` and `config("TIMEOUT", default=5)`.
+    """
+    if term.kind == "input":
+        return term.parts[0] if term.parts else None
+    if term.kind != "call" or not _reads_a_setting(term):
+        return None
+    last = term.arguments[-1]
+    if last.kind == "pair":
+        return last.parts[1] if last.label == "default" else None
+    if last.kind == "callback":  # `ENV.fetch("TIMEOUT") { 5 }`
+        return last.parts[0]
+    return last
+
+
 def _reads_a_setting(call: Term) -> bool:
+    """Return whether a call gets a setting's name and a further argument, as `getenv("TIMEOUT", 5)` does."""
     has_name = any(argument.kind == "text" for argument in call.arguments[:-1])
     return has_name and (is_call_named("has default", call) or has_word("environment", call.name))
 

@@ -93,7 +93,10 @@ class SentKey:
         return any(term.identity == test.identity for key in alternatives for term in key.chain())
 
     def _later_keys(self) -> Iterator[Term]:
-        """Yield what the retry sets the key to after the write, for the next attempt."""
+        """Yield what the retry sets the key to after the write, for the next attempt.
+
+        Example: `headers["Idempotency-Key"] = uuid4()` at the end of a retry loop, if `headers` is made before it.
+        """
         if not self._retries:
             return
         objects = (term for term in self.step.term.walk() if self._retries.isdisjoint(term.scopes))
@@ -155,17 +158,32 @@ class SentKey:
         return self._may_be_kept(generated) and not (is_of_job and self._is_memoised(generated))
 
     def check(self) -> EditOutcome:
+        """Return whether the key reaches the write on every path, and is the same on each attempt."""
         for fault in self._faults:
             if fault.extent is Extent.ALL:
-                # Without a retry in sight, the client may be what retries. A gap may be a path that needs no key.
-                is_certain = not self.keys or (self._retries and fault.happening is not Happening.KEY_ON_SOME_PATHS)
-                return fault if is_certain else self._outcome(Standing.UNKNOWN, fault.happening)
+                return fault if self._is_certain(fault) else self._outcome(Standing.UNKNOWN, fault.happening)
+        is_unresolved = self._depends_on_unknown_code()
+        is_constant = all(key.kind in LITERALS for key in self.keys)
+        if not self.is_sent or is_unresolved or is_constant:
+            return self._outcome(Standing.UNKNOWN)
+        return self._outcome(Standing.HOLDS)
+
+    def _is_certain(self, fault: EditOutcome) -> bool:
+        if not self.keys:
+            return True
+        if not self._retries:  # without a retry in sight, the client may be what retries
+            return False
+        # A gap may be a path that needs no key.
+        return fault.happening is not Happening.KEY_ON_SOME_PATHS
+
+    def _depends_on_unknown_code(self) -> bool:
+        """Return whether code that the trace doesn't follow makes the key, or may drop it on its way to the write.
+
+        Example: `key_for(order)` from a library, but not `sha256(order.id)` or `uuid4()`.
+        """
         generated = {term for key in self.keys for term, _ in changing_terms(key, self.trace)}
         calls = (term for term in self.terms if term.kind == "call" and term not in generated)
-        is_unresolved = bool(self._passed.detours) or any(not is_computing(call) for call in calls)
-        is_constant = all(key.kind in LITERALS for key in self.keys)
-        is_known = self.is_sent and not is_unresolved and not is_constant
-        return self._outcome(Standing.HOLDS if is_known else Standing.UNKNOWN)
+        return bool(self._passed.detours) or not all(map(is_computing, calls))
 
 
 def is_only_without(keys: Iterable[Term], condition: Condition, trace: CodeTrace) -> bool:
@@ -182,6 +200,7 @@ def main_key(keys: Sequence[PassedValue]) -> PassedValue:
 
 
 def is_free_data(passed: PassedValue) -> bool:
+    """Return whether a provider only stores a value, as it does the key in `metadata={"idempotency_key": key}`."""
     return any(is_named("free data", label) for label in (*passed.labels, passed.holder.name))
 
 

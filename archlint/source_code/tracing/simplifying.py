@@ -11,6 +11,7 @@ from archlint.source_code.vocabulary import plain
 
 _PLACEHOLDER = re.compile(r"%[sdv]|\{(\w*)\}")
 _STRINGS = ("text", "template")
+_MAX_POSITION_DIGITS = 2
 _MAX_PARTS = 200
 _MAX_TEXT = 10_000
 """With `_MAX_PARTS`, this stops repeated doubling from filling the memory."""
@@ -37,13 +38,29 @@ def without_overridden(items: Sequence[Term]) -> list[Term]:
 
 
 def entry_of(owner: Term, name: str) -> Term | None:
-    """Return the value that a literal or a constructor has at a key or a position, or None."""
-    items = owner.parts if owner.kind == "collection" else owner.arguments
-    if owner.kind == "collection" and name.isdecimal() and len(name) < 3 and int(name) < len(items):
-        return None if any(item.kind in ("pair", "spread") for item in items) else items[int(name)]
-    if owner.kind not in ("collection", "new"):
+    """Return the value that a literal or a constructor has at a key or a position, or None.
+
+    Examples: the 5 of `{"timeout": 5}["timeout"]`, `Options(timeout=5).timeout` and `(2, 5)[1]`.
+    """
+    if owner.kind == "new":
+        return _value_at_key(owner.arguments, name)
+    if owner.kind != "collection":
         return None
-    return next((item.parts[1] for item in items if item.kind == "pair" and plain(item.label) == plain(name)), None)
+    items = owner.parts
+    is_position = name.isdecimal() and len(name) <= _MAX_POSITION_DIGITS and int(name) < len(items)
+    if not is_position:
+        return _value_at_key(items, name)
+    # A mapping has no positions, and a spread shifts them.
+    if any(item.kind in ("pair", "spread") for item in items):
+        return None
+    return items[int(name)]
+
+
+def _value_at_key(items: Sequence[Term], key: str) -> Term | None:
+    for item in items:
+        if item.kind == "pair" and plain(item.label) == plain(key):
+            return item.parts[1]
+    return None
 
 
 def operands_of(call: Term) -> list[Term]:
