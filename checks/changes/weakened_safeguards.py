@@ -135,13 +135,11 @@ def _field_finding(field: EditedField) -> FileFinding:
     else:
         message = f"{field.text}, so {HARMS.get(field.name, field.shown)}"
         remedy = f"Revert `{field.field}`."
-    return FileFinding(
-        at=field.at, summary=_summary(field.field, field.owner, field.name), message=message, remedy=remedy
-    )
+    return FileFinding(at=field.at, summary=_summary(field.field, field.owner), message=message, remedy=remedy)
 
 
-def _summary(key: str, owner: str, safeguard: str) -> str:
-    return f"`{key}` on {owner} changes, so {HARMS.get(safeguard, 'a safeguard is lost')}"
+def _summary(key: str, owner: str) -> str:
+    return f"`{key}` change makes {owner} less resilient"
 
 
 def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
@@ -187,7 +185,7 @@ def _weakening_finding(weakening: Weakening, revisions: Revisions) -> FileFindin
         about=address,
         key=key,
         traits=(Trait.LOST_VOLUME,) if is_of_volume else (),
-        summary=_summary(name, f"'{address.name}'" if address.name else name_address(address), weakening.safeguard),
+        summary=_summary(name, f"'{address.name}'" if address.name else name_address(address)),
         message=message,
         quoted=(name, *edit.quoted),
         is_fixed_by_revert=not former,
