@@ -116,6 +116,8 @@ class Configurations:
         self._by_folder: dict[str, Configuration] = {}
         self.left_out: list[str] = []
         """Lines on files that may configure archlint and are not read."""
+        self.taken_from_head: set[str] = set()
+        """The paths of the files that the gate takes from the head revision, because the base's fail to load."""
 
     @cached_property
     def _fixed_configuration(self) -> Configuration | None:

@@ -199,6 +199,14 @@ def test_a_configuration_that_was_broken_stops_no_repair(archlint: Run) -> None:
     assert "the configuration at main fails to load" in result.err
 
 
+def test_no_note_says_that_a_broken_configuration_applies(archlint: Run) -> None:
+    stood(archlint_toml='ignore = ["NONE999"]')
+    write({"archlint.toml": 'ignore = ["PRM070"]'})
+    result = archlint(*OPTIONS)
+    assert "the configuration at main fails to load" in result.err
+    assert "the old version applies" not in result.err
+
+
 def test_annotations_say_it_too(archlint: Run) -> None:
     stood()
     write({"archlint.toml": 'ignore = ["PRM070"]'})

@@ -36,7 +36,9 @@ def gate_notes(context: GateContext[Revision], report: Report, policy: Sequence[
     request = context.request
     if not revision.commit:
         yield "there is no commit to compare with yet, so no finding counts as new"
-    if changed := [*policy, *_changed_files(revision, [request.baseline] if request.baseline else [])]:
+    taken_from_head = request.configurations.taken_from_head if request.configurations else ()
+    from_base = [path for path in policy if path not in taken_from_head]
+    if changed := [*from_base, *_changed_files(revision, [request.baseline] if request.baseline else [])]:
         names = ", ".join(shown_path(path) for path in changed)
         yield f"{names} changed since {revision.name}, but the old version applies until this is merged"
     yield from _changed_technologies(revision, request)

@@ -77,6 +77,7 @@ class ChangeConfigurations(Configurations):
             f"the configuration at {self._files.label.removesuffix(':')} fails to load, so the new one is used "
             "without its new suppressions"
         )
+        self.taken_from_head.update(file.path for file in head.files)
         files = tuple(self._without_broken_files(without_added_suppressions(file, self._files)) for file in head.files)
         registry = self._registry(Configuration(files) if is_of_run else self.of_run(), self._files)
         return Configuration(tuple(without_unknown_selectors(file, registry) for file in files))
