@@ -16,7 +16,7 @@ from archlint.records import replace
 PREFIX = "plugin:"
 _SHIPPED_KEYS = ("rules", "technologies", "prices")
 """The keys whose paths lead into the package. All other paths and patterns are about the team's repository."""
-_HOW_TO_INSTALL = "install it with pip, or add it to `additional_dependencies` for pre-commit"
+_HOW_TO_INSTALL = "install it from its git URL or path, with pip or under `additional_dependencies` for pre-commit"
 
 
 def base_in_plugin(file: ConfigurationFile, files: Files) -> ConfigurationFile:

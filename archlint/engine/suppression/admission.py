@@ -87,5 +87,5 @@ def not_counted_row(label: str, standing: Standing) -> EvidenceRow:
     text = "by this change, but a change can't suppress its own findings without `--allow-new-ignores`"
     if standing == "not-exact":
         value += f": name one thing, and give a reason in place of {PLACEHOLDER}"
-        text = f"by this change, but a new suppression needs a single target and a real reason instead of {PLACEHOLDER}"
+        text = f"by this change, but a new suppression needs one element and a reason other than {PLACEHOLDER}"
     return EvidenceRow(label, value, "", text, is_refusal=True)

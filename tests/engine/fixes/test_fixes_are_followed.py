@@ -164,7 +164,7 @@ def test_an_ignore_with_the_placeholder_says_why_it_does_not_count(archlint) -> 
     write({**CHART, "chart/values.yaml": "least: 3\nmost: 40\n", "archlint.yaml": BUSY})
     commit()
     edit("chart/values.yaml", "most: 40", "most: 4  # archlint: ignore[LAW130] REASON")
-    assert "a real reason instead of REASON" in " ".join(archlint("check", *GATE).out.split())
+    assert "a reason other than REASON" in " ".join(archlint("check", *GATE).out.split())
 
 
 def plain(text: str) -> dict[str, str]:
