@@ -29,11 +29,12 @@ BUDGET = "{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: we
 BUDGET += "selector: {matchLabels: {app: web}}}}\n---\n"
 ONE_HOST = (r"or accept the risk", "compose.yaml", r"(?<=services:\n)", "  # archlint: ignore[LAW124] one host\n")
 KEY = (r"`idempotency: \{key: \w+\}`", "archlint.yaml", r"idempotency: none", "idempotency: {key: order}")
+REPLICAS = (r"Run at least (\d+) replicas", "archlint.yaml", r"replicas: \d+", "replicas: <1>")
 EDITS = {
     "payments": [
         KEY,
         (r"Raise `partitions` to (\d+)", "archlint.yaml", r"partitions: \d+", "partitions: <1>"),
-        (r"Run at least (\d+) replicas", "archlint.yaml", r"replicas: \d+", "replicas: <1>"),
+        REPLICAS,
     ],
     "bookshop": [
         (r"to (\d+) or more.*`backup_days`", "terraform/production.tfvars", r"= 0", "= <1>"),
@@ -50,13 +51,7 @@ EDITS = {
         ONE_HOST,
         (r"raise `max_connections` to (\d+)", "compose.yaml", r"max_connections=\d+", "max_connections=<1>"),
     ],
-    "tutorial": [
-        KEY,
-        ONE_HOST,
-        (r"`(restart: [\w-]+)` in Compose", "compose.yaml", r"(?=    image:)", "    <1>\n"),
-        (r"Mount a named, persistent volume", "compose.yaml", r"rabbitmq:4\nvolumes: \{",
-         'rabbitmq:4\n    volumes: ["queue:/var/lib/rabbitmq"]\nvolumes: {queue: {}, '),
-    ],
+    "tutorial": [KEY, REPLICAS],
 }  # fmt: skip
 """What a Fix says, and the edit that a person then makes: file, pattern, new text. `<1>` is the figure of the Fix."""
 
