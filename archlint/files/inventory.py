@@ -141,6 +141,23 @@ class Productions:
 
 
 @dataclass(frozen=True, slots=True)
+class UnreadProductions:
+    """The production environments of one system that an audit left out, although the user didn't deselect them.
+
+    All names are values for `--env`. `read` is the one that the audit did read, or empty if that has no name.
+    """
+
+    names: tuple[str, ...]
+    read: str = ""
+    manifest: str = ""
+
+    @property
+    def runs(self) -> tuple[str, ...]:
+        """Return the value of `--env` for each of the runs that together cover production."""
+        return (self.read, *self.names) if self.read else self.names
+
+
+@dataclass(frozen=True, slots=True)
 class ProductionPair:
     """The production that a system reads on each side of a comparison. `names` are all its productions.
 
@@ -187,6 +204,8 @@ class Contents:
     """One for each system."""
     missing: tuple[Entry, ...] = ()
     """The unread entries that make an audit "Incomplete". The others are auxiliary or excluded."""
+    unread_productions: tuple[UnreadProductions, ...] = ()
+    """These also make an audit "Incomplete". At most one for each system."""
 
     @property
     def other_productions(self) -> list[str]:
@@ -236,4 +255,5 @@ def merge_searches(searches: Sequence[Contents]) -> Contents | None:
         is_chosen=any(search.is_chosen for search in searches),
         productions=tuple(productions for search in searches for productions in search.productions),
         missing=tuple(dict.fromkeys(entry for search in searches for entry in search.missing)),
+        unread_productions=tuple(unread for search in searches for unread in search.unread_productions),
     )

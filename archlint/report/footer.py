@@ -45,7 +45,7 @@ def footer(report: Report, options: RenderOptions, *, wraps: bool = False) -> st
         # The counts are left out only for an empty change without findings.
         lines.append(counts_line(report.summary, options.color))
     lines += not_checked_lines(report, options)
-    lines += lines_of(*inventory_lines(report), scope_line(report), verdict)
+    lines += lines_of(*inventory_lines(report), *production_lines(report), scope_line(report), verdict)
     return "\n".join(lines) + "\n"
 
 
@@ -85,13 +85,23 @@ def inventory_lines(report: Report) -> list[str]:
     step = [f"{report.exclude_step}."] if report.exclude_step else []
     if report.inventory is None:
         return step
-    from archlint.report.inventory import full_lines, unchecked_production_lines
+    from archlint.report.inventory import full_lines, without_unread_productions
 
-    return [
-        *full_lines(report.inventory),
-        *step,
-        *(() if report.since else unchecked_production_lines(report.inventory)),
-    ]
+    contents = report.inventory if report.since else without_unread_productions(report.inventory)
+    return [*full_lines(contents), *step]
+
+
+def production_lines(report: Report) -> list[str]:
+    """Return the lines on the production environments that an audit left out, with the runs that check them."""
+    from archlint.report.verdict import unread_productions
+
+    systems = unread_productions(report)
+    if not systems:
+        return []
+    from archlint.report.inventory import unread_production_lines
+
+    live_systems = sum(bool(site.paths) for site in report.scope.own_sites.values())
+    return list(unread_production_lines(systems, live_systems))
 
 
 def other_system_lines(report: Report) -> Iterator[str]:
@@ -128,7 +138,8 @@ def all_notes(report: Report) -> list[str]:
     """Return the report's notes and the notes of its closing lines, for formats without closing lines."""
     from archlint.report.findings.changed_files import unused_lines
 
-    notes = [*report.notes, *other_system_lines(report), *unused_lines(report)]
+    # The reason for "Incomplete" comes first, because a comment cuts a long list.
+    notes = [*production_lines(report), *report.notes, *other_system_lines(report), *unused_lines(report)]
     return [*notes, *origin_audit_lines(report), *uncompared_lines(report), *inventory_lines(report)]
 
 

@@ -5,12 +5,14 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
-from archlint.files.inventory import Contents, Entry, Role
+from archlint.files.inventory import Contents, Entry, Role, UnreadProductions
 from archlint.files.shell import shell_words
 from archlint.phrases import counted, first_few
+from archlint.records import replace
 from archlint.report.style import visible
 
 _WIDTH = 80
+_RUNS_NAMED = 20
 _NOTED = "Not read, and not needed for the verdict"
 _SET_ASIDE: dict[Role, str] = {
     "development": "development path",
@@ -40,11 +42,36 @@ def _name_environments(names: Sequence[str], width: int) -> str:
     return f"environment {quoted}" if len(names) == 1 else f"environments {quoted}"
 
 
-def unchecked_production_lines(contents: Contents) -> Iterator[str]:
-    """Yield a line that names the other production environments, because a run reads only one."""
-    if others := contents.other_productions:
-        names = _name_environments(others, _WIDTH)
-        yield visible(f"Not checked: production {names} (use `--env {shell_words(others[0])}`).")
+def unread_production_lines(systems: Sequence[UnreadProductions], live_systems: int) -> Iterator[str]:
+    """Yield the production environments that an audit left out, and the runs that cover them all.
+
+    `systems` are those of the run's `live_systems` that have such environments.
+    """
+    # `--env` applies to every live manifest of a run, so a command names its manifest unless they all agree.
+    if len(systems) == live_systems and len({unread.runs for unread in systems}) == 1:
+        yield _unread_production_line(systems[0], "")
+        return
+    for unread in systems:
+        yield _unread_production_line(unread, f"archlint check {shell_words(unread.manifest)} ")
+
+
+def _unread_production_line(unread: UnreadProductions, command: str) -> str:
+    names = _name_environments(unread.names, _WIDTH // 2)
+    runs = first_few([f"`{command}--env {shell_words(name)}`" for name in unread.runs], _RUNS_NAMED)
+    rest = " (`--format json` lists all)" if len(unread.runs) > _RUNS_NAMED else ""
+    return visible(f"Not checked: production {names}. Run once per environment: {runs}{rest}.")
+
+
+def without_unread_productions(contents: Contents) -> Contents:
+    """Return the contents without the other environments that `unread_production_lines` names."""
+    named = _unread_names(contents)
+    return replace(
+        contents, other_environments=tuple(name for name in contents.other_environments if name not in named)
+    )
+
+
+def _unread_names(contents: Contents) -> list[str]:
+    return list(dict.fromkeys(name for unread in contents.unread_productions for name in unread.names))
 
 
 def what_was_not_read(contents: Contents, *, with_environments: bool = True, step: str = "") -> list[str]:
@@ -88,9 +115,11 @@ def rule_lines(contents: Contents) -> list[str]:
 def as_data(contents: Contents) -> dict[str, object]:
     """Return the inventory as data for the JSON report."""
     missing = set(contents.missing)
+    unread = _unread_names(contents)
     return {
         "environments": list(contents.environments),
         "other_environments": list(contents.other_environments),
+        **({"unread_productions": unread} if unread else {}),
         "entries": [_entry_as_data(entry, entry in missing) for entry in contents.listed],
     }
 

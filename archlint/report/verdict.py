@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine import exit_codes
 from archlint.engine.running.subjects import CODE_SUBJECTS
-from archlint.phrases import as_sentence, listed
+from archlint.phrases import as_sentence, listed, listed_names
 from archlint.plugin import WARNING
 from archlint.records import dataclass
 from archlint.report.comment_heading import NEEDS_REVIEW, PASSED
@@ -14,9 +14,11 @@ from archlint.report.style import visible
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report
+    from archlint.files.inventory import UnreadProductions
 
 _FAIL_LEVELS = {"error": "", "warning": "Warnings also fail this run.", "info": "Any finding fails this run."}
 _UNREAD_PATHS_NAMED = 2
+_ENVIRONMENTS_NAMED = 4
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,9 +61,27 @@ def verdict_of(report: Report, fail_on: str) -> Verdict:
     if report.since is None and unread:
         paths = visible(listed(sorted(unread), most=_UNREAD_PATHS_NAMED))
         return Verdict("incomplete", remark=f"Not fully read: {paths}. {remark}".rstrip())
+    if unread_productions(report):
+        return Verdict("incomplete", remark=remark)
     if _needs_review(report):
         return Verdict(NEEDS_REVIEW, remark=f"The change can be merged. {remark}".rstrip())
-    return Verdict(PASSED, remark=remark)
+    return Verdict(PASSED, remark=f"{_environment_remark(report)} {remark}".strip())
+
+
+def unread_productions(report: Report) -> tuple[UnreadProductions, ...]:
+    """Return the production environments that an audit left out. The gate reads each one that a change touches."""
+    if report.since is not None or report.inventory is None:
+        return ()
+    return report.inventory.unread_productions
+
+
+def _environment_remark(report: Report) -> str:
+    """Return the sentence that limits an audit's pass to the environments that were chosen, or "" if none was."""
+    names = {site.chosen_environment for site in report.scope.own_sites.values()} - {""}
+    if report.since is not None or not names:
+        return ""
+    noun = "environment" if len(names) == 1 else "environments"
+    return visible(f"Checked {noun} {listed_names(sorted(names), most=_ENVIRONMENTS_NAMED)}.")
 
 
 def _needs_review(report: Report) -> bool:

@@ -104,7 +104,7 @@ _FIRST_LINE = re.compile(
     r"|Not checked[:, ]|'.+ accepted [\d,]+ risks? in |If .+ deploys to production, "
     # The verdict and its remarks
     rf"|{_VERDICT.pattern}|{_COUNTS}|{_CHANGE_COUNTS}|Use `--fail-on warning`|No service or job was found"
-    r"|The change can be merged"
+    r"|The change can be merged|Checked environments? '"
     r"|(?:Warnings also fail|Any finding fails|Findings don't fail) this run|`archlint check --fix` can fix"
 )
 

@@ -24,6 +24,8 @@ class Site:
     """The files and folders that `from` or `--from` names; empty for a plain manifest."""
     production: str = ""
     """Empty if nothing names it."""
+    chosen_environment: str = ""
+    """The environment that an option, a setting or a path has selected, for the verdict to name."""
     is_default: bool = True
     """Whether a run reads this production if nothing chooses one."""
     other_productions: tuple[str, ...] = ()

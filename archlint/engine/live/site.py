@@ -8,8 +8,10 @@ from collections.abc import Iterator, Sequence
 
 from archlint.engine.findings.sites import Site
 from archlint.engine.live.joining import JoinedManifest
+from archlint.files.boundary import root_of
 from archlint.files.discovery import STANDARD_INPUT
 from archlint.files.inventory import Contents
+from archlint.files.paths import with_slashes
 from archlint.importers.importing import SourceRequest
 from archlint.importers.selection.environments import WantedEnvironment, is_same_production, naming_words, read_path
 from archlint.importers.selection.productions import is_stage
@@ -33,6 +35,7 @@ def site_of(draft: JoinedManifest) -> Site:
     named_by_files = "" if draft.is_written else _name_from_files(sources, choice)
     production = _chosen_name(choice) or named_by_files or _name_of_read(contents, choice.environment)
     others = _other_productions(contents, choice)
+    chosen = named_by_files or _requested_name(choice, contents, files) or _name_from_paths(paths, draft)
     return Site(
         project=project if draft.is_written or not paths else paths[0],
         manifest=draft.manifest.name,
@@ -40,6 +43,7 @@ def site_of(draft: JoinedManifest) -> Site:
         objective="" if draft.is_written else draft.imported.objective or "",
         paths=paths or (project,),
         production=production,
+        chosen_environment=chosen,
         is_default=not named_by_files and _is_default(draft, choice, contents),
         other_productions=others,
         other_environments=tuple(dict.fromkeys((*others, *contents.other_environments))),
@@ -56,6 +60,30 @@ def _chosen_name(choice: Choice) -> str:
     if choice.production and choice.environment not in (None, choice.production):
         return f"{choice.production}/{choice.environment}"
     return choice.production
+
+
+def _requested_name(choice: Choice, contents: Contents, files: Sequence[str]) -> str:
+    """Return the environment that was read for `--env`, `env` or the values files of `from`, or ""."""
+    requested = choice.environment
+    if requested is None:
+        return _name_from_files((), choice) if contents.is_chosen else ""
+    # Never claim to have checked an environment that nothing is named after.
+    is_found = any(map(WantedEnvironment(requested).is_named_by, (*contents.environments, *files)))
+    if is_found and requested not in WantedEnvironment().spellings:
+        return requested
+    return _name_of_read(contents, requested) if contents.environments else ""
+
+
+def _name_from_paths(paths: Sequence[str], draft: JoinedManifest) -> str:
+    """Return the environment that all paths are in, such as `prod-us` for `envs/prod-us`, or ""."""
+    tree = draft.imported.reads
+    names = set()
+    for path in paths:
+        # The folders above the repository say nothing about its environments.
+        inner_path = os.path.relpath(tree.real(path), root_of(path, tree=tree))
+        label = read_path(with_slashes(inner_path)).label
+        names.add(label.name if label and (label.is_certain or not label.is_usual) else "")
+    return names.pop() if len(names) == 1 else ""
 
 
 def _name_from_files(sources: Sequence[SourceRequest], choice: Choice) -> str:

@@ -74,6 +74,11 @@ def is_place(word: str) -> bool:
     return _REGION_OR_NUMBER.fullmatch(word) is not None
 
 
+def is_region(words: Sequence[str]) -> bool:
+    """Return whether the words name only a region, such as `us-east-1`. A number or letter alone is too vague."""
+    return all(map(is_place, words)) and any(len(word) > 1 and not word.isdigit() for word in words)
+
+
 def is_standby(words: Sequence[str]) -> bool:
     return not _STANDBY.isdisjoint(words)
 

@@ -5,10 +5,11 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
-from archlint.files.inventory import Contents, Entry, Productions, Variant
+from archlint.files.inventory import Contents, Entry, Productions, UnreadProductions, Variant
 from archlint.importers.selection.environments import (
     PRODUCTION,
     WantedEnvironment,
+    distance,
     is_place,
     is_shared,
     kind_of,
@@ -41,19 +42,87 @@ def add_productions(contents: Contents, inventory: Inventory, twins: Iterable[Tw
     requested = choice.environment
     # The configuration lists the productions, so none need to be found.
     if requested and choice.further_environments:
-        return replace(contents, productions=(Productions(requested, choice.further_environments),), is_chosen=True)
+        listed = Productions(requested, choice.further_environments)
+        # A team may list `staging` to have the gate check it. Any custom name counts as a production.
+        names = [name for name in listed.others if distance(WantedEnvironment(name).kind) <= 1]
+        return replace(contents, productions=(listed,), is_chosen=True, unread_productions=_unread(names, requested))
     productions = _find_productions(contents, inventory, twins)
-    # Next to `prod-eu` and `prod-us`, a plain `production` chooses neither.
-    is_undecided = requested is None or (requested in WantedEnvironment().spellings and requested != productions.first)
     # `--env` names a production that wasn't read. The caller uses the list to import again.
-    if requested and productions.has_further(requested) and not is_undecided:
+    if requested and requested not in WantedEnvironment().spellings and productions.has_further(requested):
         return replace(contents, productions=(productions,))
-    if not is_undecided or given_files_choose_production(inventory):
+    if given_files_choose_production(inventory):
         return replace(contents, environments=inventory.environments_read(productions.others), is_chosen=True)
+    if requested and _is_chosen_by(requested, productions, contents, inventory):
+        read = inventory.environments_read(productions.others)
+        unread = _unread_folders(requested, productions)
+        return replace(contents, environments=read, is_chosen=True, unread_productions=unread)
     # Nothing was chosen, so report the first production as read, and the rest as other environments.
     read = (productions.first,) if productions.first and productions.others else contents.environments
     others = tuple(dict.fromkeys((*productions.others, *contents.other_environments)))
-    return replace(contents, environments=read, other_environments=others, productions=(productions,))
+    unread = _unread(_unread_names(productions, inventory), productions.first) if contents.is_production else ()
+    return replace(
+        contents, environments=read, other_environments=others, productions=(productions,), unread_productions=unread
+    )
+
+
+def _is_chosen_by(requested: str, productions: Productions, contents: Contents, inventory: Inventory) -> bool:
+    """Return whether the requested name selects what was read, and so deselects the other productions."""
+    if requested == productions.first:
+        return True
+    # Next to `prod-eu` and `prod-us`, a plain `production` chooses neither.
+    if requested in WantedEnvironment().spellings:
+        return False
+    if not contents.is_production or not productions.others or requested in inventory.taken:
+        return True
+    # Any name with `prod` in it reads the first production, even a misspelt one. `prod-eu` may also fit two clusters.
+    wanted = WantedEnvironment(requested)
+    read_names = (*inventory.taken, *(entry.path for entry in contents.of("deploys")))
+    return any(map(wanted.is_named_by, read_names)) and not any(map(wanted.is_named_by, productions.others))
+
+
+def _unread(names: Sequence[str], read: str) -> tuple[UnreadProductions, ...]:
+    return (UnreadProductions(tuple(names), read),) if names else ()
+
+
+def _unread_names(productions: Productions, inventory: Inventory) -> list[str]:
+    """Return the values of `--env` that read what a run without it leaves out."""
+    # `prod-us` alone would read only one of the variants `shop/prod-us` and `store/prod-us`.
+    of_variants = {variant.environment for variant in productions.variants}
+    names = [name for name in productions.others if name not in of_variants]
+    names += [variant.name for variant in productions.variants]
+    # Next to `values-prod-eu.yaml`, `values-eu.yaml` is a layer of that environment.
+    environments = (*inventory.taken, *inventory.passed_over)
+    for region in sorted(inventory.unread_regions):
+        if not any(map(WantedEnvironment(region).is_named_by, environments)):
+            names.append(region)
+    return names
+
+
+def _unread_folders(requested: str, productions: Productions) -> tuple[UnreadProductions, ...]:
+    """Return the variants that a chosen production leaves out: `store/prod-us` if `prod-us` has read only `shop`."""
+    first = productions.first
+    if not _is_production(requested) or not first or _has_environment_word(first):
+        return ()
+    names = [f"{folder}/{requested}" for folder in productions.others if not _has_environment_word(folder)]
+    return _unread(names, f"{first}/{requested}")
+
+
+def may_name_production(name: str, contents: Contents) -> bool:
+    """Return whether a custom name such as `bern` or `shop/prod-us` may be one of several productions.
+
+    `contents` were read for that name, which alone doesn't show whether it is a production or a stage.
+    """
+    if _has_environment_word(name.partition("/")[0]):
+        return False
+    has_copy = any(entry.rule in _COPY_RULES for entry in contents.entries)
+    return has_copy or not all(map(is_stage, contents.other_environments))
+
+
+def is_among(name: str, productions: Productions) -> bool:
+    """Return whether a name is one of several productions, or such a folder with an environment: `shop/prod-eu`."""
+    folder, _, environment = name.partition("/")
+    is_variant = folder in productions.names and _is_production(environment)
+    return bool(productions.others) and (name in productions.names or is_variant)
 
 
 def _find_productions(contents: Contents, inventory: Inventory, twins: Iterable[Twin]) -> Productions:

@@ -16,7 +16,7 @@ from archlint.records import dataclass
 from archlint.report.findings.changed_files import unchecked_file_line
 from archlint.report.findings.folding import advice_mark
 from archlint.report.findings.notes import notes
-from archlint.report.footer import fault_line
+from archlint.report.footer import fault_line, production_lines
 from archlint.report.style import visible
 
 if TYPE_CHECKING:
@@ -76,6 +76,9 @@ def _suites(report: Report) -> Iterator[_Suite]:
     for entry in unread:
         outcome = f'<skipped message="{_escape(f"{entry.form}: {entry.reason}")}"/>'
         yield _Suite(entry.path, [_case(entry.path, "not read", outcome)], skipped=1)
+    for line in production_lines(report):
+        outcome = f'<skipped message="{_escape(line)}"/>'
+        yield _Suite("production environments", [_case("production environments", "not read", outcome)], skipped=1)
     if report.faults:
         yield _Suite("archlint", [_fault_case(fault) for fault in report.faults], errors=len(report.faults))
     elif why := report.summary.no_verdict:

@@ -18,6 +18,7 @@ from archlint.report.footer import (
     offer_to_fix,
     origin_audit_lines,
     other_system_lines,
+    production_lines,
     severity_counts,
     uncompared_lines,
 )
@@ -33,9 +34,10 @@ def first_lines(report: Report, options: RenderOptions) -> list[str]:
     """Return the lines that say which environment and files were read and which not, if a repository was searched."""
     if report.inventory is None or report.summary.no_verdict:
         return []
-    from archlint.report.inventory import what_was_read
+    from archlint.report.inventory import what_was_read, without_unread_productions
 
-    texts = what_was_read(report.inventory, _size_text(report.summary)), *_not_read(report)
+    contents = without_unread_productions(report.inventory)
+    texts = what_was_read(contents, _size_text(report.summary)), *_not_read(report)
     return [*(line for text in texts for line in _paragraph(text, options)), ""]
 
 
@@ -52,6 +54,8 @@ def last_lines(report: Report, options: RenderOptions) -> Iterator[str]:
         yield from _paragraph(text, options)
     if report.exclude_step and report.inventory is None:
         yield from _paragraph(_exclude_step(report), options)
+    for text in production_lines(report):
+        yield from _paragraph(text, options)
     yield from _verdict_lines(report, options)
 
 
@@ -84,12 +88,11 @@ def _not_checked(report: Report, options: RenderOptions) -> list[str]:
 
 
 def _not_read(report: Report) -> Iterator[str]:
-    """Yield lines on the production environments and files that were not read."""
+    """Yield lines on the files that were not read."""
     if report.inventory is None:
         return
-    from archlint.report.inventory import unchecked_production_lines, what_was_not_read
+    from archlint.report.inventory import what_was_not_read
 
-    yield from unchecked_production_lines(report.inventory)
     yield from what_was_not_read(
         report.inventory, with_environments=bool(report.summary.no_verdict), step=_exclude_step(report)
     )

@@ -20,6 +20,7 @@ from archlint.report.analysis.ranking_text import budget_text, yearly_downtime_t
 from archlint.report.findings.not_checked import not_checked_line
 from archlint.report.findings.ranking import worst_of_each_check
 from archlint.report.findings.text_header_footer import verdict_line
+from archlint.report.footer import production_lines
 from archlint.report.html.findings import anchor, title_of
 from archlint.report.html.markup import Html, tag
 from archlint.report.html.objectives import objectives_sentence, objectives_table
@@ -120,6 +121,8 @@ def _gate_lines(review: Review, fail_on: str) -> Iterator[Html]:
     has_failed = exit_codes.exit_code(report, fail_on) != exit_codes.CLEAN
     verdict = with_code(f"`archlint check` — {verdict_line(report, fail_on)}")
     yield tag("p", verdict, class_="bad" if has_failed else None)
+    for line in production_lines(report):
+        yield tag("p", with_code(line))
     if text := not_checked_line(report):
         yield tag("p", with_code(text))
 

@@ -10,7 +10,7 @@ from functools import cached_property
 from archlint.importers.expanders.helm.chart import CHART, VALUES, Chart, ChartLoader
 from archlint.importers.expanders.helm.values import COUNTS, hidden_layer, stated
 from archlint.importers.reading.placeholders import TEMPLATE_ENDINGS
-from archlint.importers.selection.environments import names_environment, read_path, words_of
+from archlint.importers.selection.environments import is_region, names_environment, read_path, words_of
 from archlint.importers.selection.evidence import BareChart, LooseValues, ReleaseValues, RestrictedToEnvironments
 from archlint.importers.selection.given_values import replaces_search
 from archlint.importers.selection.purposes import purpose_of
@@ -73,6 +73,7 @@ class ValuesFiles:
             if not (file.is_shared or file.is_added):
                 candidates_by_release.setdefault(file.subject, []).append(file)
         chosen = [main for group in candidates_by_release.values() if (main := self._choose(group))]
+        self._record_unread_regions([file for file in files if file not in chosen])
         if not chosen and has_given:
             return {"": self._layers(None, files)}
         if not chosen and (placeholder := self._unreadable_wanted_file(chart)) is not None:
@@ -86,6 +87,13 @@ class ValuesFiles:
             return {"": self._layers(None, files)}
         is_alone = len(main_files) == 1
         return {"" if is_alone else "-".join(main.subject): self._layers(main, files) for main in main_files}
+
+    def _record_unread_regions(self, unchosen: Sequence[ValuesFile]) -> None:
+        """Record the regions of the files that are named after nothing else, such as `values-us-east-1.yaml`."""
+        for file in unchosen:
+            has_environment = read_path(self._repository.name_of(file.path)).label is not None
+            if is_region(file.subject) and not (has_environment or file.is_shared or file.is_added):
+                self._repository.inventory.unread_regions["-".join(file.subject)] = None
 
     def _one_file_per_release(self, files: list[ValuesFile]) -> list[ValuesFile]:
         """Return the main files, best first, without those that selection rejects as copies of another release."""
