@@ -11,7 +11,7 @@ from archlint.engine.live.joining import JoinedManifest
 from archlint.files.boundary import root_of
 from archlint.files.discovery import STANDARD_INPUT
 from archlint.files.inventory import Contents
-from archlint.files.paths import with_slashes
+from archlint.files.paths import relative_path
 from archlint.importers.importing import SourceRequest
 from archlint.importers.selection.environments import WantedEnvironment, is_same_production, naming_words, read_path
 from archlint.importers.selection.productions import is_stage
@@ -80,8 +80,8 @@ def _name_from_paths(paths: Sequence[str], draft: JoinedManifest) -> str:
     names = set()
     for path in paths:
         # The folders above the repository say nothing about its environments.
-        inner_path = os.path.relpath(tree.real(path), root_of(path, tree=tree))
-        label = read_path(with_slashes(inner_path)).label
+        inner_path = relative_path(tree.real(path), root_of(path, tree=tree))
+        label = read_path(inner_path).label
         names.add(label.name if label and (label.is_certain or not label.is_usual) else "")
     return names.pop() if len(names) == 1 else ""
 

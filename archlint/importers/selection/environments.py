@@ -23,6 +23,7 @@ _REGION_OR_NUMBER = re.compile(
     rf"\d+|[a-d]|{'|'.join(word_list('place'))}|"
     r"(?:us|eu|uk)?(?:north|south|east|west|central){1,2}(?:us|europe)?\d*|(?:us|eu|ap)[ewnsc]{1,2}\d"
 )
+_VAGUE_PLACES = word_set("vague place")
 _NEUTRAL = word_set("no component")
 _STANDBY = word_set("standby")
 _OTHER_STAGE_WORDS = word_set("stage")
@@ -75,8 +76,9 @@ def is_place(word: str) -> bool:
 
 
 def is_region(words: Sequence[str]) -> bool:
-    """Return whether the words name only a region, such as `us-east-1`. A number or letter alone is too vague."""
-    return all(map(is_place, words)) and any(len(word) > 1 and not word.isdigit() for word in words)
+    """Return whether the words name only a region, such as `us-east-1`. `a`, `2` and `cluster` alone are too vague."""
+    clear_words = [word for word in words if len(word) > 1 and not word.isdigit() and word not in _VAGUE_PLACES]
+    return bool(clear_words) and all(map(is_place, words))
 
 
 def is_standby(words: Sequence[str]) -> bool:

@@ -40,13 +40,12 @@ def add_productions(contents: Contents, inventory: Inventory, twins: Iterable[Tw
     if choice.production:
         return replace(contents, environments=(choice.production,), is_chosen=True)
     requested = choice.environment
-    # The configuration lists the productions, so none need to be found.
+    productions = _find_productions(contents, inventory, twins)
+    # The configuration lists the productions, and its list replaces those that were found.
     if requested and choice.further_environments:
         listed = Productions(requested, choice.further_environments)
-        # A team may list `staging` to have the gate check it. Any custom name counts as a production.
-        names = [name for name in listed.others if distance(WantedEnvironment(name).kind) <= 1]
-        return replace(contents, productions=(listed,), is_chosen=True, unread_productions=_unread(names, requested))
-    productions = _find_productions(contents, inventory, twins)
+        unread = _unread_of_list(listed, productions)
+        return replace(contents, productions=(listed,), is_chosen=True, unread_productions=unread)
     # `--env` names a production that wasn't read. The caller uses the list to import again.
     if requested and requested not in WantedEnvironment().spellings and productions.has_further(requested):
         return replace(contents, productions=(productions,))
@@ -82,6 +81,16 @@ def _is_chosen_by(requested: str, productions: Productions, contents: Contents, 
 
 def _unread(names: Sequence[str], read: str) -> tuple[UnreadProductions, ...]:
     return (UnreadProductions(tuple(names), read),) if names else ()
+
+
+def _unread_of_list(listed: Productions, found: Productions) -> tuple[UnreadProductions, ...]:
+    """Return the productions that an audit leaves out of the configuration's list, of which it reads the first."""
+    # A team may list `staging` to have the gate check it. Any custom name counts as a production.
+    names = [name for name in listed.others if distance(WantedEnvironment(name).kind) <= 1]
+    # A plain `production` stands for both `prod-eu` and `prod-us`.
+    if listed.first in WantedEnvironment().spellings and found.others and listed.first != found.first:
+        return _unread(list(dict.fromkeys((*found.others, *names))), found.first)
+    return _unread(names, listed.first)
 
 
 def _unread_names(productions: Productions, inventory: Inventory) -> list[str]:
@@ -136,6 +145,7 @@ def _find_productions(contents: Contents, inventory: Inventory, twins: Iterable[
     all_names = {
         *_named_for_production(contents, inventory, deployed),
         *(entry.environment for entry in contents.listed if _is_unnamed_production(entry, inventory)),
+        *_next_to_custom_name(contents, inventory),
         *(copy for _, copy in originals_and_copies),
     }
     excluded_by_user = {production_of(path, all_names) for path in excluded_paths}
@@ -252,6 +262,15 @@ def _is_unnamed_production(entry: Entry, inventory: Inventory) -> bool:
         return True
     was_named_production_read = any(map(_is_production, inventory.taken))
     return not was_named_production_read
+
+
+def _next_to_custom_name(contents: Contents, inventory: Inventory) -> Iterator[str]:
+    """Yield `oslo` if `overlays/oslo` was skipped for `overlays/bern`, even if another part has a `prod`."""
+    custom_names = [name for name in inventory.taken if not _has_environment_word(name) and not is_stage(name)]
+    skipped = {entry.environment for entry in contents.entries if entry.rule == "other-cluster"}
+    for name in skipped:
+        if not is_stage(name) and any(_is_sibling(read, [name], contents) for read in custom_names):
+            yield name
 
 
 def _likely_original(copy: str, deployed: Sequence[str], originals: Mapping[str, Sequence[str]]) -> list[str]:

@@ -87,7 +87,7 @@ class Repository(Layout):
         )
         of_environments = inventory.taken, inventory.passed_over, inventory.passed_over_paths
         of_files = inventory.entries, inventory.alternatives, inventory.inputs, inventory.unread_inputs
-        of_coverage = inventory.unread_parts, inventory.replacing_files
+        of_coverage = inventory.unread_parts, inventory.replacing_files, inventory.unread_regions
         return *of_repository, self.notes, self.left_out, *of_environments, *of_files, *of_coverage
 
     def add_reports(self, reports: Iterable[Any]) -> None:

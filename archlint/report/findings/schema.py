@@ -51,7 +51,10 @@ def report_schema(draft: Draft = "2020-12") -> Schema:
             cited_values=_CITED_VALUES,
             watched_values=_list("The values that `cited_values` counts as `watched`", _WATCHED_VALUE),
             stale_origins=_list("Citations that are stale or can't be verified, without --new-since", _CODE_NOTE),
-            inventory=_INVENTORY,
+            inventory=_with_optional(
+                _INVENTORY,
+                unread_productions=_list("Production environments that an audit leaves out", {"type": "string"}),
+            ),
             since=_SINCE,
         ),
     }
