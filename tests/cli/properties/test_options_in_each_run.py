@@ -29,9 +29,9 @@ def test_env_chooses_what_a_live_manifest_reads_and_keeps_its_load(archlint, fro
 
 def test_the_report_names_the_option_for_another_production(archlint):
     write(REGIONS | {"archlint.yaml": LIVE})
-    assert (
-        "Not checked: production environment 'prod-us' (use `--env prod-us`)." in archlint("check", *OVERLOAD[:2]).out
-    )
+    text = " ".join(archlint("check", *OVERLOAD[:2]).out.split())
+    assert "Not checked: production environment 'prod-us'." in text
+    assert "`--env prod-eu`, `--env prod-us`" in text
 
 
 @pytest.mark.parametrize(
