@@ -104,10 +104,9 @@ def test_of_clusters_with_names_of_their_own_the_largest_is_read(archlint, repos
     repository({"clusters/ant/web.yaml": workload("web", 2), "clusters/bee/web.yaml": workload("web", 3)})
     repository({"clusters/bee/api.yaml": workload("api", 4), "clusters/base/dns.yaml": workload("dns", 5)})
     assert replicas(archlint) == {"web": 3, "api": 4, "dns": 5}
-    assert (
-        "Read environment 'bee': 3 files, 3 components. Other environments (`--env`): ant."
-        in archlint("check", "--from", "auto", ".").out
-    )
+    out = archlint("check", "--from", "auto", ".").out
+    assert "Read environment 'bee': 3 files, 3 components." in out
+    assert "Not checked: production environment 'ant'." in out
     assert replicas(archlint, "--env", "ant") == {"web": 2, "dns": 5}
 
 
@@ -155,11 +154,12 @@ class TestEnvironments:
         counts = {"prod-eu": 6, "prod-us": 5, "staging": 2, "dev": 1}
         repository({f"k8s/{name}/web.yaml": workload("web", count) for name, count in counts.items()})
 
-    def test_the_first_line_names_the_one_that_was_taken_and_the_others(self, archlint):
+    def test_the_report_names_the_one_that_was_taken_and_the_others(self, archlint):
         out = archlint("check", "--from", "auto", ".").out
         assert out.startswith(
-            "Read environment 'prod-eu': 1 file, 1 component. Other environments (`--env`): prod-us, staging,\n  dev.\n"
+            "Read environment 'prod-eu': 1 file, 1 component. Other environments (`--env`): staging, dev.\n"
         )
+        assert "Not checked: production environment 'prod-us'." in out
 
     @pytest.mark.parametrize(("name", "count"), [("prod-us", 5), ("staging", 2), ("stg", 2), ("dev", 1), ("prod", 6)])
     def test_the_option_chooses_another(self, archlint, name, count):

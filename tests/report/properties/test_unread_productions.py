@@ -70,31 +70,31 @@ def environments_to_run(result):
 @pytest.mark.parametrize(
     ("files", "file_of"),
     [
-        (REGIONS, {name: "chart/values-{}.yaml" for name in ("prod-eu", "prod-us")}),
-        (values("prod prod-us"), {name: "chart/values-{}.yaml" for name in ("prod", "prod-us")}),
-        (values("eu-west-1 us-east-1"), {name: "chart/values-{}.yaml" for name in ("eu-west-1", "us-east-1")}),
-        (values("prod dr"), {name: "chart/values-{}.yaml" for name in ("prod", "dr")}),
-        (values("a1 b1") | listed("a1", "b1"), {name: "chart/values-{}.yaml" for name in ("a1", "b1")}),
+        (REGIONS, dict.fromkeys(("prod-eu", "prod-us"), "chart/values-{}.yaml")),
+        (values("prod prod-us"), dict.fromkeys(("prod", "prod-us"), "chart/values-{}.yaml")),
+        (values("eu-west-1 us-east-1"), dict.fromkeys(("eu-west-1", "us-east-1"), "chart/values-{}.yaml")),
+        (values("prod dr"), dict.fromkeys(("prod", "dr"), "chart/values-{}.yaml")),
+        (values("a1 b1") | listed("a1", "b1"), dict.fromkeys(("a1", "b1"), "chart/values-{}.yaml")),
         (
             REGIONS | listed("production", "staging"),
-            {name: "chart/values-{}.yaml" for name in ("prod-eu", "prod-us")},
+            dict.fromkeys(("prod-eu", "prod-us"), "chart/values-{}.yaml"),
         ),
-        (ARGO, {name: "chart/{}.yaml" for name in ("prod-eu", "prod-us")}),
-        (overlays("prod-eu prod-us dev"), {name: "overlays/{}/kustomization.yaml" for name in ("prod-eu", "prod-us")}),
+        (ARGO, dict.fromkeys(("prod-eu", "prod-us"), "chart/{}.yaml")),
+        (overlays("prod-eu prod-us dev"), dict.fromkeys(("prod-eu", "prod-us"), "overlays/{}/kustomization.yaml")),
         (
             overlays("bern oslo") | PRODUCTION_DATABASE,
-            {name: "overlays/{}/kustomization.yaml" for name in ("bern", "oslo")},
+            dict.fromkeys(("bern", "oslo"), "overlays/{}/kustomization.yaml"),
         ),
         (
             overlays("bern oslo") | each("clusters/{}/apps.yaml", "bern oslo", FLUX),
-            {name: "overlays/{}/kustomization.yaml" for name in ("bern", "oslo")},
+            dict.fromkeys(("bern", "oslo"), "overlays/{}/kustomization.yaml"),
         ),
-        (each("{}/web.yaml", "bern oslo", WEB), {name: "{}/web.yaml" for name in ("bern", "oslo")}),
+        (each("{}/web.yaml", "bern oslo", WEB), dict.fromkeys(("bern", "oslo"), "{}/web.yaml")),
         (
             each("envs/{}/main.tf", "prod/eu prod/us", SOUND),
-            {name: "envs/{}/main.tf" for name in ("prod/eu", "prod/us")},
+            dict.fromkeys(("prod/eu", "prod/us"), "envs/{}/main.tf"),
         ),
-        (ROOT | each("{}.tfvars", "eu us", "days = 14\n"), {name: "{}.tfvars" for name in ("eu", "us")}),
+        (ROOT | each("{}.tfvars", "eu us", "days = 14\n"), dict.fromkeys(("eu", "us"), "{}.tfvars")),
         (
             TWO_CHARTS,
             {
