@@ -489,3 +489,9 @@ def test_a_misspelt_environment_stops_its_change_and_not_its_repair(archlint):
     write({"archlint.toml": 'env = "prod"'})
     repair = archlint(*command)
     assert (repair.code, "fails to load" in repair.out + repair.err) == (0, True)
+
+
+def test_an_env_that_names_no_production_deselects_none(gate):
+    commit({"east/web.yaml": WEB, "west/web.yaml": WEB})
+    edit("west/web.yaml", ": 6", ": 1")
+    assert "LAW120" in codes(gate(*FILES, "--env", "prod-us"))

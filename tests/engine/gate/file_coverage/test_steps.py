@@ -216,7 +216,7 @@ def test_a_duplicate_overlay(incomplete, assert_passes):
     overlay = {"web.yaml": WEB, "kustomization.yaml": "resources: [web.yaml]\n"}
     commit({f"{folder}/{name}": text for folder in ("east", "west") for name, text in overlay.items()})
     edit("west/web.yaml", "replicas: 3", "replicas: 4")
-    incomplete(*FILES, "--env", "prod-us", step="`--from auto west`")
+    incomplete(*FILES, "--env", "staging", step="`--from auto west`")
     assert_passes(*SINCE, "--from", "auto", "west")
 
 
