@@ -206,6 +206,8 @@ class Contents:
     """The unread entries that make an audit "Incomplete". The others are auxiliary or excluded."""
     unread_productions: tuple[UnreadProductions, ...] = ()
     """These also make an audit "Incomplete". At most one for each system."""
+    unread_copies: tuple[str, ...] = ()
+    """So do these charts, which repeat another chart's workloads, and which no `--env` selects."""
 
     @property
     def other_productions(self) -> list[str]:
@@ -256,4 +258,5 @@ def merge_searches(searches: Sequence[Contents]) -> Contents | None:
         productions=tuple(productions for search in searches for productions in search.productions),
         missing=tuple(dict.fromkeys(entry for search in searches for entry in search.missing)),
         unread_productions=tuple(unread for search in searches for unread in search.unread_productions),
+        unread_copies=tuple(dict.fromkeys(path for search in searches for path in search.unread_copies)),
     )

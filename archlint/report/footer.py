@@ -93,15 +93,14 @@ def inventory_lines(report: Report) -> list[str]:
 
 def production_lines(report: Report) -> list[str]:
     """Return the lines on the production environments that an audit left out, with the runs that check them."""
-    from archlint.report.verdict import unread_productions
+    from archlint.report.verdict import leaves_out_production
 
-    systems = unread_productions(report)
-    if not systems:
+    if report.inventory is None or not leaves_out_production(report):
         return []
     from archlint.report.inventory import unread_production_lines
 
     live_systems = sum(bool(site.paths) for site in report.scope.own_sites.values())
-    return list(unread_production_lines(systems, live_systems))
+    return list(unread_production_lines(report.inventory, live_systems))
 
 
 def other_system_lines(report: Report) -> Iterator[str]:

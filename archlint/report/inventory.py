@@ -42,11 +42,17 @@ def _name_environments(names: Sequence[str], width: int) -> str:
     return f"environment {quoted}" if len(names) == 1 else f"environments {quoted}"
 
 
-def unread_production_lines(systems: Sequence[UnreadProductions], live_systems: int) -> Iterator[str]:
+def unread_production_lines(contents: Contents, live_systems: int) -> Iterator[str]:
     """Yield the production environments that an audit left out, and the runs that cover them all.
 
-    `systems` are those of the run's `live_systems` that have such environments.
+    `live_systems` is the number of the run's systems that read deployment files.
     """
+    for path in contents.unread_copies:
+        yield visible(
+            f"Not checked: {path}, which has the same workloads as a chart that was read. Check it with "
+            f"`archlint check --from auto {shell_words(path)}`, then set its role to `other-environment` under `roles`."
+        )
+    systems = contents.unread_productions
     # `--env` applies to every live manifest of a run, so a command names its manifest unless they all agree.
     if len(systems) == live_systems and len({unread.runs for unread in systems}) == 1:
         yield _unread_production_line(systems[0], "")

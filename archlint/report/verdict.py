@@ -14,7 +14,6 @@ from archlint.report.style import visible
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report
-    from archlint.files.inventory import UnreadProductions
 
 _FAIL_LEVELS = {"error": "", "warning": "Warnings also fail this run.", "info": "Any finding fails this run."}
 _UNREAD_PATHS_NAMED = 2
@@ -61,18 +60,18 @@ def verdict_of(report: Report, fail_on: str) -> Verdict:
     if report.since is None and unread:
         paths = visible(listed(sorted(unread), most=_UNREAD_PATHS_NAMED))
         return Verdict("incomplete", remark=f"Not fully read: {paths}. {remark}".rstrip())
-    if unread_productions(report):
+    if leaves_out_production(report):
         return Verdict("incomplete", remark=remark)
     if _needs_review(report):
         return Verdict(NEEDS_REVIEW, remark=f"The change can be merged. {remark}".rstrip())
     return Verdict(PASSED, remark=f"{_environment_remark(report)} {remark}".strip())
 
 
-def unread_productions(report: Report) -> tuple[UnreadProductions, ...]:
-    """Return the production environments that an audit left out. The gate reads each one that a change touches."""
+def leaves_out_production(report: Report) -> bool:
+    """Return whether an audit left out a production environment. The gate reports those that a change touches."""
     if report.since is not None or report.inventory is None:
-        return ()
-    return report.inventory.unread_productions
+        return False
+    return bool(report.inventory.unread_productions or report.inventory.unread_copies)
 
 
 def _environment_remark(report: Report) -> str:

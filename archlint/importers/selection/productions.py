@@ -26,6 +26,7 @@ from archlint.records import replace
 Twin = tuple[str, str]
 """The path of something that was read, and the path of a copy that was dropped for it."""
 
+_CHART = "Helm chart"
 _COPY_RULES = ("repeated-root", "same-workloads")
 _CUSTOM_NAME_RULES = ("other-cluster", "other-alternative", "copied-root")
 _OTHER_CLUSTER_RULES = ("left-by-flux", "applied-elsewhere", "no-application")
@@ -41,6 +42,8 @@ def add_productions(contents: Contents, inventory: Inventory, twins: Iterable[Tw
         return replace(contents, environments=(choice.production,), is_chosen=True)
     requested = choice.environment
     productions = _find_productions(contents, inventory, twins)
+    if contents.is_production:
+        contents = replace(contents, unread_copies=tuple(_unnamed_copies(contents, inventory, productions)))
     # The configuration lists the productions, and its list replaces those that were found.
     if requested and choice.further_environments:
         listed = Productions(requested, choice.further_environments)
@@ -81,6 +84,18 @@ def _is_chosen_by(requested: str, productions: Productions, contents: Contents, 
 
 def _unread(names: Sequence[str], read: str) -> tuple[UnreadProductions, ...]:
     return (UnreadProductions(tuple(names), read),) if names else ()
+
+
+def _unnamed_copies(contents: Contents, inventory: Inventory, productions: Productions) -> Iterator[str]:
+    """Yield the charts that were skipped as copies of another chart, and belong to no named environment."""
+    # An overlay that repeats a chart is usually another way to install the same system, so it doesn't count.
+    charts = {entry.path for entry in contents.of("deploys") if entry.form == _CHART}
+    for entry in contents.entries:
+        if entry.rule != "repeated-root" or entry.form != _CHART:
+            continue
+        is_named = production_of(entry.path, productions.others) or any(map(is_stage, entry.path.split("/")))
+        if not is_named and not charts.isdisjoint(inventory.originals.get(entry.path, ())):
+            yield entry.path
 
 
 def _unread_of_list(listed: Productions, found: Productions) -> tuple[UnreadProductions, ...]:

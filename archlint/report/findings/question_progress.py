@@ -55,7 +55,7 @@ def deciding_questions(report: Report) -> list[Question]:
 
 def _has_read_everything(report: Report) -> bool:
     inventory = report.inventory
-    if inventory is not None and (inventory.missing or inventory.unread_productions):
+    if inventory is not None and (inventory.missing or inventory.unread_productions or inventory.unread_copies):
         return False
     if report.gaps or report.source_errors or report.unread_systems:
         return False

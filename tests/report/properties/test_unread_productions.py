@@ -217,3 +217,18 @@ def test_a_second_run_from_the_cache_is_incomplete_too(archlint):
     assert [status(archlint("check")) for _ in range(2)] == ["Incomplete", "Incomplete"]
     edit("archlint.yaml", "800/s", "700/s")
     assert status(archlint("check")) == "Incomplete"
+
+
+def test_a_chart_that_repeats_another_is_incomplete_until_it_has_a_role(archlint):
+    write(moved(CHART, "chart", "store") | moved(CHART, "chart", "teams/retail/shop"))
+    result = archlint(*AUDIT)
+    assert status(result) == "Incomplete"
+    (path,) = re.findall(r"--from auto ([^`]+)`", " ".join(result.out.split()))
+    assert status(archlint(*AUDIT, path)) == "Passed"
+    write({"archlint.toml": f'[roles]\n"{path}" = "other-environment"\n'})
+    assert status(archlint(*AUDIT)) == "Passed"
+
+
+def test_an_overlay_that_repeats_a_chart_is_no_second_production(archlint):
+    write(CHART | moved(BASE, "base", "install/kustomize"))
+    assert status(archlint(*AUDIT)) == "Passed"
