@@ -356,7 +356,11 @@ def _changed_values(request: Request, report: Report) -> FlowAndCostChanges:
     from archlint.queries.changes import flow_and_cost_changes
 
     assert report.since is not None
-    return flow_and_cost_changes(request, report.since)
+    changes = flow_and_cost_changes(request, report.since)
+    if request.deployment_files is None or not request.touches_deployment_files:
+        return changes
+    of_files = flow_and_cost_changes(request.deployment_files(), report.since)
+    return replace(changes, flows=(*changes.flows, *of_files.flows), costs=(*changes.costs, *of_files.costs))
 
 
 def _fixable_errors(request: Request, report: Report) -> int:

@@ -4,15 +4,16 @@ from __future__ import annotations
 
 import copy
 import os
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
 
 from archlint.cli import check
+from archlint.cli.gate_inputs import with_gate_inputs
 from archlint.cli.parameters import expand_pattern
 from archlint.cli.settings import RunSettings
-from archlint.cli.sources import objective_for, with_environment, with_sources
-from archlint.files.discovery import STANDARD_INPUT, searched_paths
+from archlint.files.discovery import repository_root, searched_paths
 from archlint.files.errors import UsageError
 from archlint.files.git import HEAD
 from archlint.files.hook import PASS_BASE, base_of_gate, ci_variable, has_tracked_changes, is_trusted_change
@@ -39,7 +40,7 @@ _OPTION_OVERRIDES: dict[str | None, dict[str, Any]] = {
     "new_since": {"help": "Same as BASE. All arguments are then paths."},
     "allow_new_ignores": {"help": "Let the change suppress its findings, even if it may come from a fork."},
     "fail_on_not_judged": {"help": "Exit with 1 if a changed file is not checked or a question is open."},
-    "objective": {"help": f"Availability SLO for deployment files without a manifest.  [default: {_OBJECTIVE}]"},
+    "objective": {"help": f"Availability SLO for entry points that have none.  [default: {_OBJECTIVE}]"},
     "show_accepted": {"hidden": True},
 }
 
@@ -61,7 +62,8 @@ def command(context: click.Context, /, **options: Any) -> int:
     In CI, BASE defaults to the base of the pull request or merge queue, or the commit before a push to the default
     branch. Under pre-commit it defaults to the last commit, and otherwise to the default branch.
 
-    If BASE has no manifest, the deployment files are checked. The configuration in BASE overrides the defaults below.
+    It checks the manifests, deployment files and changed code of the whole repository, or of PATHS. The configuration
+    in BASE overrides the defaults below.
 
     Exit codes: 0 nothing blocks, 1 blocked, 2 usage error or no base, 3 a check couldn't run, 130 interrupted.
     """
@@ -82,8 +84,12 @@ def command(context: click.Context, /, **options: Any) -> int:
 def _base_and_paths(options: dict[str, Any]) -> tuple[str | None, tuple[str, ...]]:
     base = options["new_since"]
     paths = options["paths"]
-    if base is None and paths:
+    # No revision starts with a dot, so `gate .` keeps the default base.
+    if base is None and paths and not paths[0].startswith(os.curdir):
         base, *paths = paths
+    root = relative_path(str(repository_root(Path())))
+    if not paths and root != os.curdir:
+        return base, (root,)
     return base, tuple(match for path in paths for match in expand_pattern(path, not options["source"]))
 
 
@@ -124,65 +130,4 @@ def _with_defaults(request: Request, source: str | None, further: tuple[str, ...
 
         context = click.get_current_context()
         request = context.with_resource(with_base_settings(replace(request, setup_notes=(_NO_NEW_IGNORES,))))
-    if source is not None:
-        return with_sources(request, source, further, objective or _OBJECTIVE)
-    if STANDARD_INPUT not in request.paths and not _base_manifests(request, in_run=not request.workspace):
-        elsewhere = _base_manifests(request, in_run=False)
-        above = _manifests_above(request.places, elsewhere)
-        if not above:
-            return _without_base_manifest(request, further, objective or _OBJECTIVE, has_others=bool(elsewhere))
-        request = replace(request, paths=(*request.places, *above))
-    return with_sources(request, source, further, objective_for(objective, source))
-
-
-def _base_manifests(request: Request, *, in_run: bool) -> list[str]:
-    """Return the team's manifests in the base commit: all, or with `in_run` those in the run's paths."""
-    from archlint.engine.teams.paths import exclusions, other_paths
-    from archlint.files.old_manifests import old_manifests
-
-    assert request.revision is not None
-    # The copies of other teams' manifests don't count. Which those are, the change must not decide.
-    copies = exclusions(other_paths(replace(request, may_choose_inputs=False), ()), request)
-    manifests = old_manifests(request.revision, request.places, (*copies, *request.exclude), (), in_run)
-    return [manifest.name for manifest in manifests]
-
-
-def _manifests_above(places: list[str], manifests: list[str]) -> list[str]:
-    """Return those of the manifests that are in the nearest folder which contains all the places."""
-    from archlint.engine.findings.scope import includes_folder
-
-    folders = {name: os.path.dirname(os.path.abspath(name)) for name in manifests}
-    above = [folder for folder in folders.values() if all(includes_folder([folder], place) for place in places)]
-    nearest = max(above, key=len, default=None)
-    return [relative_path(name) for name, folder in folders.items() if folder == nearest]
-
-
-def _without_base_manifest(request: Request, further: tuple[str, ...], objective: str, *, has_others: bool) -> Request:
-    """Return the request for the deployment files, together with any manifests that the change adds.
-
-    `has_others` means that the base commit has manifests outside the run's paths.
-    """
-    from archlint.engine.request import Imports
-    from archlint.engine.teams.reading import own_manifests
-    from archlint.files.live_manifests import is_live
-
-    revision = request.revision
-    assert revision is not None
-    _, manifests = own_manifests(replace(request, allow_empty=True))
-    of_manifests = with_environment(request) if any(map(is_live, manifests)) else request
-    if manifests and not revision.commit:
-        return of_manifests  # a first commit has nothing to switch off
-    folders = [relative_path(str(revision.repository.root))] if request.workspace else request.folders
-    here = " here" if has_others else ""
-    note = f"{revision.revision} has no manifest{here}, so the gate reads deployment files, with an SLO of {objective}"
-    of_files = replace(
-        request,
-        paths=tuple(dict.fromkeys(folders)),
-        workspace=False,
-        other_paths=(),
-        imports=Imports(),
-        allow_empty=request.allow_empty or bool(manifests),
-        added_manifests=of_manifests if manifests else None,
-        setup_notes=(Note(note, kind=SETUP), *request.setup_notes),
-    )
-    return with_sources(of_files, "auto", further, objective)
+    return with_gate_inputs(request, source, further, objective or _OBJECTIVE)

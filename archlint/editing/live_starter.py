@@ -68,7 +68,9 @@ def live_starter(
     lines = [f"from: {flow(sources)}", f"system: {flow({'name': name} | ({'slo': objective} if objective else {}))}"]
     if objective is None:
         lines[-1] = _with_comment(lines[-1], "no SLO yet: add `slo: 99.9%` here or to a flow")
-        lines.append("# Without an SLO, single points of failure are only reported as info and don't fail the run.")
+        lines.append(
+            "# Without one, `archlint gate` assumes 99.9%, and an audit reports single points of failure as info."
+        )
     system = workspace.systems.get(name)
     if system is not None:
         lines += _question_lines(system, imported, redraft)
@@ -94,7 +96,7 @@ def _question_lines(system: System, imported: Imported, redraft: Redraft) -> Ite
         yield from _application_questions(system, next(iter(entries), None), stores)
     yield from _datastore_questions(stores)
     yield from _broker_questions(system)
-    yield "# 4. Which flows must not fail? Add an SLO (`slo: 99.9%`) to those flows only."
+    yield "# 4. Which flows must not fail? Give them an SLO (`slo: 99.9%`), and the others `tier: best-effort`."
     yield "# 5. Which calls are optional, and which have a timeout? Add `required: false` or `timeout: 2s`."
     if server is not None:
         yield from _known_call_lines(server)

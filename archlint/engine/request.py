@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime
 import os
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -18,6 +18,7 @@ from archlint.records import dataclass, field, replace
 if TYPE_CHECKING:
     from archlint.engine.configuration.search import Configurations
     from archlint.engine.configuration.settings import SettingsFinder
+    from archlint.engine.gate.inputs.split import InputSplit
     from archlint.engine.registry.registry import Registry
     from archlint.files.gitignore import Rules
     from archlint.files.inventory import ProductionPair
@@ -115,8 +116,12 @@ class Request:
     entries: tuple[tuple[str, tuple[str, ...]], ...] = ()
     """By the name of a manifest, the components at which its drafted flows start, in place of the draft's choice."""
     stand_in: Source | None = None
-    added_manifests: Request | None = None
-    """With `stand_in`: the request for the manifests that a change adds. One report has the results of both."""
+    split: InputSplit | None = None
+    """In `gate`: which files the comparison with `stand_in` answers for. That of the manifests has the others."""
+    deployment_files: Callable[[], Request] | None = None
+    """In `gate`: returns the request with `stand_in` that runs beside this one. One report has the results of both."""
+    default_slo: str | None = None
+    """As in `Document`."""
     tree: Tree = DISK
     before: Tree | None = None
     """The files that the checks of changes compare `tree` with."""
@@ -152,6 +157,11 @@ class Request:
     def is_what_if(self) -> bool:
         """Return whether `--set` or `--scale-load` overrides manifest values."""
         return bool(self.overrides) or self.scale_load is not None
+
+    @property
+    def touches_deployment_files(self) -> bool:
+        """Return whether the change may affect the deployment files that `gate` compares on their own."""
+        return self.split is not None and self.revision is not None and self.split.is_touched(self.revision)
 
     @property
     def is_base(self) -> bool:

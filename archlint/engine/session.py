@@ -47,11 +47,10 @@ LARGE = 50_000
 
 def run(request: Request, registry: Registry | None = None) -> Report:
     """Check what the request names and return the Report. Raises UsageError for wrong input (exit code 2)."""
-    if request.added_manifests is not None:
-        from archlint.engine.gate.added_manifests import with_added_manifests
+    if request.deployment_files is not None:
+        from archlint.engine.gate.inputs.comparisons import compare_both
 
-        of_files = run(replace(request, added_manifests=None), registry)
-        return with_added_manifests(of_files, run(request.added_manifests, registry))
+        return compare_both(request, partial(run, registry=registry))
     request = _resolve_revision(request)
     files: Files = request.revision or request.tree
     registry = registry if registry is not None else load_registry(rules=request.rules, source=files, deferred=True)

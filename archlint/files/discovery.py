@@ -9,8 +9,9 @@ from functools import lru_cache
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from archlint.files.boundary import GIT, is_second_worktree, reject_link_out, root_of, why_outside
+from archlint.files.boundary import GIT, contains, is_second_worktree, reject_link_out, root_of, why_outside
 from archlint.files.errors import UsageError
+from archlint.files.paths import relative_path
 from archlint.files.tree import DISK, Tree
 from archlint.records import dataclass
 
@@ -186,7 +187,7 @@ def read_source(path: Path, tree: Tree = DISK) -> Source:
 
 
 def display_name(path: Path) -> str:
-    """Return the path as reports show it: printable, and relative to the current folder if it lies below it."""
+    """Return the path as reports show it: printable, and relative if it is in the current folder's repository."""
     return _cached_display_name(str(path), os.getcwd())
 
 
@@ -197,11 +198,13 @@ def shown_path(path: str) -> str:
 
 @lru_cache(maxsize=8192)
 def _cached_display_name(path: str, current_folder: str) -> str:
-    """Return the path as reports show it: printable, and relative to `current_folder` if it lies below it."""
     absolute = os.path.abspath(path)
     prefix = os.path.join(current_folder, "")
     if os.path.normcase(absolute + os.sep).startswith(os.path.normcase(prefix)):
         path = absolute[len(prefix) :] or "."
+    # Git gives absolute paths and a search relative ones, but a file must have one name.
+    elif contains(str(repository_root(Path(current_folder))), absolute):
+        path = relative_path(absolute, current_folder)
     return os.fsencode(path.replace(os.sep, "/")).decode("utf-8", "replace")
 
 

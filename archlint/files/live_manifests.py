@@ -6,6 +6,7 @@ import re
 from typing import Any
 
 from archlint.files.discovery import Source
+from archlint.files.paths import with_slashes
 from archlint.manifest.manifest import is_detached, reads_files
 from archlint.manifest.text.decoding import decode
 from archlint.manifest.text.reader import read
@@ -21,6 +22,14 @@ def is_live(source: Source) -> bool:
 
 def has_from_none(source: Source) -> bool:
     return _may_have_from(source) and is_detached(_tree_of(source))
+
+
+def paths_in_from(source: Source) -> list[str]:
+    """Return the paths that a live manifest's `from` names, from the manifest's folder. The field may be invalid."""
+    field = (_tree_of(source) or {}).get("from")
+    values = [value for key, value in field.items() if key != "env"] if isinstance(field, dict) else []
+    paths = (path for value in values for path in (value if isinstance(value, list) else [value]))
+    return [with_slashes(path) for path in paths if isinstance(path, str)]
 
 
 def _tree_of(source: Source) -> dict[str, Any] | None:

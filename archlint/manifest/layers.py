@@ -93,6 +93,8 @@ class Layers:
     """The consumers whose imported `lease` is extended by their client library."""
     is_written: bool = True
     """False under `--from`, whose manifest is in no file."""
+    has_entries: bool = True
+    """Whether the files show where requests start."""
     is_exported: bool = False
     """True for the export of a live manifest. Its text has both layers, and does not tell them apart."""
 

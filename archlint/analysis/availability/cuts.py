@@ -29,7 +29,7 @@ from archlint.analysis.replication.leaders import StoreLeader
 from archlint.analysis.replication.recovery import recovery_time
 from archlint.analysis.requests.graph import Reached, RequestGraph, reach
 from archlint.analysis.requests.paths import Entry, Reliance, alternatives, entries_of_draft, passed_by
-from archlint.analysis.requests.slo_scope import SloScope, fronts_of, is_best_effort
+from archlint.analysis.requests.slo_scope import SloScope, fronts_of, has_default_slo_throughout, is_best_effort
 from archlint.analysis.technology import behaves
 from archlint.analysis.values import Known, Unknown
 from archlint.manifest.field_paths import key_route
@@ -796,7 +796,8 @@ def _used_by(entries: list[Entry], graph: RequestGraph) -> set[Component]:
 
 def _entries_without_objective(system: System, slo_scope: SloScope) -> Iterator[Component]:
     """Yield the components that would be entries if the system declared no SLO."""
-    if not any(map(slo_scope.objective, system.flows.values())):  # no flow has an SLO, only individual services
+    only_services_have_slo = not any(map(slo_scope.objective, system.flows.values()))
+    if only_services_have_slo or has_default_slo_throughout(system):
         yield from entries_of_draft(system)
     for flow in system.flows.values():
         if flow.entry is not None and flow.spec.slo is None and not (slo_scope.objective(flow) or is_best_effort(flow)):

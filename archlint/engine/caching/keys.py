@@ -20,7 +20,7 @@ def run_key(request: Request) -> str:
 
 
 def options_key(request: Request) -> str:
-    """Return a digest of the check timeout and of the rule, technology and price files. Raises OSError.
+    """Return a digest of the run's options and of the rule, technology and price files. Raises OSError.
 
     In the gate, the team's references decide which parts of other teams' systems are checked.
     """
@@ -32,7 +32,8 @@ def options_key(request: Request) -> str:
     ]
     knowledge = [(str(file), file.read_bytes()) for file in custom_files]
     used = sorted(request.others.used) if request.revision and request.others.copies else None
-    return digest((request.check_timeout, rules, request.technologies, knowledge, used, request.others.has_teams))
+    options = request.check_timeout, request.default_slo
+    return digest((options, rules, request.technologies, knowledge, used, request.others.has_teams))
 
 
 def settings_keys(all_settings: Sequence[Settings]) -> list[str]:

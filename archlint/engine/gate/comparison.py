@@ -102,6 +102,9 @@ def _needs_code_review(context: GateContext[Difference], base_sources: Sequence[
     """Return whether the change edits a manifest that cites code, or that code."""
     if not context.is_primary:
         return False  # all environments run the same code
+    request = context.request
+    if request.stand_in and request.split and request.split.has_manifests:
+        return False  # the comparison of the manifests reviews it
     revision = context.revision
     # The base also has manifests outside this run. Those still exist, so they don't count as deleted.
     names = {source.name for source in context.sources}

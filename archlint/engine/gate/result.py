@@ -123,4 +123,8 @@ def build_report(result: GateResult, revision: Revision, request: Request) -> Re
         is_same=bool(revision.commit) and not has_difference,
         fails_if_not_judged=request.fail_on_not_judged,
     )
-    return replace(result.report, since=since)
+    report = replace(result.report, since=since)
+    # Without deployment files, the gate still has a verdict on the code.
+    if request.split and request.split.has_code:
+        return replace(report, summary=replace(report.summary, no_verdict=""))
+    return report

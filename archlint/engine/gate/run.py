@@ -10,7 +10,7 @@ from archlint.engine.findings.results import FileVerdict
 from archlint.engine.gate.context import GateContext, input_for_base
 from archlint.engine.gate.environment import compare_environment
 from archlint.engine.gate.file_coverage.coverage import FileCoverage
-from archlint.engine.gate.file_coverage.notes import changed_policy, gate_notes, notes_on
+from archlint.engine.gate.file_coverage.notes import changed_policy, gate_notes, notes_on, notes_on_default_slo
 from archlint.engine.gate.file_coverage.unchecked_files import verdicts_on_unread_files, verdicts_without_base
 from archlint.engine.gate.result import ComparedEnvironments, EnvironmentResult, GateResult, build_report
 from archlint.engine.gate.snapshots.base_errors import with_base_errors_corrected
@@ -74,7 +74,7 @@ def check_change(context: GateContext[Revision], engine: GateEngine) -> Report:
 
         result = result._replace(files=with_steps(result.files, context.request))
     # 8. Build the report, once.
-    result = result._replace(report=result.report.with_first_notes(corrections))
+    result = result._replace(report=result.report.with_first_notes((*notes_on_default_slo(default), *corrections)))
     return build_report(result, context.revision, context.request)
 
 

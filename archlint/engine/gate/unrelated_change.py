@@ -44,6 +44,8 @@ def report_of_unrelated_change(request: Request) -> Report | None:
     revision = request.revision
     if revision is None or not _is_plain_run(request) or not _is_plain_change(revision):
         return None
+    if request.touches_deployment_files:
+        return None
     places = request.places
     if not all(map(revision.holds, places)):
         return None  # git ignores a path, so it has no base version

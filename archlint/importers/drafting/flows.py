@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+import os
 from collections import deque
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 
+from archlint.files.boundary import contains
 from archlint.importers.drafting.declared import has_pool
 from archlint.importers.drafting.draft import Component, Draft, Statement
 from archlint.importers.drafting.technologies import is_for_operators
+from archlint.importers.selection.record import Choice, Goals
 from archlint.knowledge.catalogue import Catalogue
-from archlint.manifest.names import drafted_flow
+from archlint.manifest.names import drafted_flow, normal
 from archlint.production.parts import Origin
 from archlint.records import dataclass
 
@@ -21,20 +24,21 @@ _STARTED_BY_EVENTS = frozenset({"lambda", "cloud-functions", "azure-functions"})
 """Functions that users reach only through a gateway or their own address, which a source then shows."""
 
 
-def state_flows(draft: Draft, objective: str | None, is_live: bool = False, given: Sequence[str] | None = None) -> None:
+def state_flows(draft: Draft, objective: str | None, choice: Choice) -> None:
     """Draft a flow for each entry, even if another entry calls it, with the `objective`, such as 99.9%.
 
-    If no source says what is public and an objective is given, each uncalled service is an entry. With `is_live`, a
-    manifest may declare the calls that no source shows. `given` are the entries that were guessed for another revision.
+    If no source says what is public and an objective is given, each uncalled service is an entry.
     """
+    _state_best_effort_tiers(draft, choice)
     entries = _choose_entries(draft, may_guess=objective is not None)
-    if given is not None:
-        components = (draft.find(name) for name in given)
+    if choice.entries is not None:
+        components = (draft.find(name) for name in choice.entries)
         entries = {part.name: entries.get(part.name) or _Entry(part.name, part.origin) for part in components if part}
     # `SYSTEM_OBJECTIVE` is a placeholder for an SLO that the manifest already sets.
     sets_objective = objective not in (None, SYSTEM_OBJECTIVE)
     if sets_objective and not entries and (first := next(iter(draft), None)) is not None:
-        draft.top.state("system.slo.availability", objective, first.origin.noted("set by --objective"))
+        availability = _availability(first, choice) or objective
+        draft.top.state("system.slo.availability", availability, first.origin.noted("set by --objective"))
         draft.note(
             "no user-facing entry point was found, so `--objective` applies to the whole system. "
             "To narrow it, declare `flows` in a manifest"
@@ -43,13 +47,40 @@ def state_flows(draft: Draft, objective: str | None, is_live: bool = False, give
         flow = draft.top.mapping("flows", drafted_flow(name), entry.origin)
         flow.state("entry", name, entry.origin)
         flow.state("through", list(entry.through) or None, entry.origin)
-        if sets_objective:
-            flow.state("slo.availability", objective, entry.origin.noted("set by --objective"))
-        if not is_live and not any(_runtime_targets(draft.find(name))):
+        component = draft.find(name)
+        if sets_objective and component and not _is_best_effort(component, choice):
+            availability = _availability(component, choice) or objective
+            flow.state("slo.availability", availability, entry.origin.noted("set by --objective"))
+        # A live manifest may declare the calls that no source shows.
+        if choice.manifest_folder is None and not any(_runtime_targets(component)):
             message = (
                 f"'{name}' serves users, but the files don't show what it calls. Declare its `calls` in a manifest"
             )
             draft.note(message, entry.origin, kind="entry-without-calls", subjects=[name])
+
+
+def _state_best_effort_tiers(draft: Draft, choice: Choice) -> None:
+    for component in draft if choice.goals else ():
+        if _is_best_effort(component, choice):
+            component.state("tier", "best-effort", component.origin.noted("set by the manifest"))
+
+
+def _is_best_effort(component: Component, choice: Choice) -> bool:
+    return any(normal(component.name) in goals.best_effort for goals in _goals_for(component, choice))
+
+
+def _goals_for(component: Component, choice: Choice) -> list[Goals]:
+    """Return the goals of the nearest manifests at or above the folder of the component's file."""
+    path = os.path.realpath(component.origin.file.name) if choice.goals else ""
+    above = [goals for goals in choice.goals if contains(goals.folder, path)]
+    nearest = max((goals.folder for goals in above), key=len, default="")
+    return [goals for goals in above if goals.folder == nearest]
+
+
+def _availability(component: Component, choice: Choice) -> str:
+    """Return the SLO of the component's system, or "" if it has none, or if several manifests disagree."""
+    declared = {goals.availability for goals in _goals_for(component, choice)}
+    return declared.pop() if len(declared) == 1 else ""
 
 
 def _choose_entries(draft: Draft, *, may_guess: bool) -> dict[str, _Entry]:

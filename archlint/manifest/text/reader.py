@@ -33,6 +33,8 @@ class Document:
     layers: Layers | None = None
     is_other: bool = False
     """Whether it belongs to another team, and so is read but not checked."""
+    default_slo: str | None = None
+    """In the gate: the availability, such as `99.9%`, of an entry point to which the manifest gives no SLO."""
 
 
 def read(source: bytes, name: str) -> Document:

@@ -6,6 +6,7 @@ import shlex
 from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
+from archlint.engine.findings.results import LIVE_MANIFEST
 from archlint.files.discovery import STANDARD_INPUT
 from archlint.knowledge.questions import shared_questions
 from archlint.phrases import counted
@@ -120,7 +121,7 @@ def _answer_lines(question: Question, comment: str, options: RenderOptions) -> I
 
 def _manifests(report: Report, questions: Iterable[Question]) -> set[str]:
     """Return the manifest files that the answers belong in. A run without a manifest has none."""
-    return set() if report.drafted else {question.file for question in questions}
+    return set() if report.drafted else {question.file for question in questions if question.file}
 
 
 def how_to_answer(report: Report, questions: Sequence[Question], options: RenderOptions) -> str:
@@ -133,6 +134,8 @@ def how_to_answer(report: Report, questions: Sequence[Question], options: Render
         objective = f" --objective {options.objective}" if options.objective else ""
         place = f"the file created by `archlint init --live{objective}`"
         arguments = ()
+    elif not all(question.file for question in questions):
+        place = LIVE_MANIFEST
     elif STANDARD_INPUT in arguments:
         place = "the manifest"
         arguments = ("FILE",)

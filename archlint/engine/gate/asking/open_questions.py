@@ -6,10 +6,11 @@ from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import route_steps
-from archlint.engine.findings.results import FileVerdict, Question, Report, ReportedFinding
+from archlint.engine.findings.results import LIVE_MANIFEST, FileVerdict, Question, Report, ReportedFinding
 from archlint.engine.gate.asking.touched import production_edits
 from archlint.engine.gate.matching.elements import element_at
 from archlint.phrases import counted
+from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.gate.comparison import HeadFindings
@@ -23,9 +24,12 @@ def open_questions(head: HeadFindings, other_parents: Iterable[HeadFindings]) ->
     for parent in other_parents:
         of_parent = _ask(parent)
         asked = {field: entry for field, entry in asked.items() if field in of_parent}
+    split = head.new_findings.change.context.request.split
+    # The manifests that exist don't read these files, so an answer there would have no effect.
+    needs_live_manifest = head.report.drafted and split is not None and split.has_manifests
     by_file: dict[str, list[Question]] = {}
     for file, question in asked.values():
-        by_file.setdefault(file, []).append(question)
+        by_file.setdefault(file, []).append(replace(question, file="") if needs_live_manifest else question)
     return tuple(_verdict(file, questions, head.report) for file, questions in by_file.items())
 
 
@@ -71,7 +75,9 @@ def _ask(head: HeadFindings) -> dict[tuple[str, str], tuple[str, Question]]:
 def _verdict(file: str, questions: Sequence[Question], report: Report) -> FileVerdict:
     """Return the verdict on a file. The advice repeats the questions, because some formats print only the advice."""
     reason = f"its edits raise {counted(len(questions), 'question')}"
-    manifest = "the file created by `archlint init --live`" if report.drafted else questions[0].file
+    manifest = questions[0].file or LIVE_MANIFEST
+    if report.drafted and questions[0].file:
+        manifest = "the file created by `archlint init --live`"
     how = f"Paste each line at the end of {manifest}, put in your own value, and run `archlint check --fix`"
     advice = " ".join([*(question.with_answer for question in questions), how])
     return FileVerdict(file, "not-judged", reason, advice, questions=tuple(questions))

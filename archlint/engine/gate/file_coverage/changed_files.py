@@ -204,6 +204,9 @@ class ChangedFileVerdicts:
 
     def _is_left_out(self, path: str) -> bool:
         """Return whether the file is excluded from the run, or is a manifest."""
+        split = self._request.split
+        if split and self._request.stand_in and not split.includes(path):
+            return True
         paths = with_folders(path)
         is_excluded = any(
             rules.verdict(ancestor, is_folder=ancestor != path) for ancestor in paths for rules in self._request.exclude

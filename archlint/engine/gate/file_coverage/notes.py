@@ -6,6 +6,7 @@ import os
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
+from archlint.analysis.requests.slo_scope import uses_default_slo
 from archlint.engine.configuration.search import Configuration
 from archlint.engine.findings.results import FileVerdict, Report
 from archlint.engine.reporting.building import system_name_in
@@ -15,12 +16,14 @@ from archlint.files.old_manifests import old_manifests
 from archlint.files.revision import Revision
 from archlint.files.tree import DISK
 from archlint.manifest.loading import load
-from archlint.notes import Note
+from archlint.notes import SETUP, Note
 from archlint.phrases import first_few
+from archlint.plugin import WARNING
 from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.gate.context import GateContext
+    from archlint.engine.gate.result import EnvironmentResult
     from archlint.engine.gate.revision_pair import RevisionPair
     from archlint.files.files import Files
 
@@ -45,6 +48,15 @@ def gate_notes(context: GateContext[Revision], report: Report, policy: Sequence[
     if request.stand_in is None:
         for manifest in vanished_manifests(context, report):
             yield f"{manifest.name} was checked at {revision.name} but is no longer checked"
+
+
+def notes_on_default_slo(compared: EnvironmentResult) -> Iterator[Note]:
+    """Yield a note for each manifest whose new warnings or errors may rest on the gate's default SLO."""
+    default = compared.head.request.default_slo
+    names = {finding.system for finding in compared.report.unsuppressed if finding.severity >= WARNING}
+    for system in compared.head.analyses.own_systems if default and names else ():
+        if system.name in names and uses_default_slo(system):
+            yield Note(f"where {system.document.name} sets no SLO, the gate assumes {default}", kind=SETUP)
 
 
 def notes_on(verdicts: Iterable[FileVerdict]) -> list[Note]:

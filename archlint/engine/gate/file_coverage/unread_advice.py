@@ -28,7 +28,10 @@ def unread_verdicts(
     to_exclude = [path for path, owners in unread.items() if not owners or with_from.intersection(owners)]
     how_to_exclude = exclude_advice(to_exclude, _inputs(head), request) if to_exclude else {}
     for path, owners in unread.items():
-        if path in how_to_exclude:
+        if request.split is not None and request.stand_in is None and request.split.includes(path):
+            reason = "it is outside the given paths"
+            advice = "to include it, run the gate without paths"
+        elif path in how_to_exclude:
             reason, how_to_read = _why_not_named(path, [owner for owner in owners if owner in with_from], request)
             advice = f"{how_to_read}. {how_to_exclude[path]}"
         elif without_from := [owner for owner in owners if owner not in with_from_none]:

@@ -55,7 +55,7 @@ def unread_files(
     if not revision.commit:
         return
     for path in revision.changed:
-        if path.endswith(_PROSE) or exclusion.leaves_out_path_or_parent(path):
+        if path.endswith(_PROSE) or exclusion.leaves_out_path_or_parent(path) or _is_compared_beside(path, request):
             continue
         folder = os.path.dirname(path)
         is_in_run = includes_folder(folders, folder)
@@ -69,6 +69,14 @@ def unread_files(
             remaining = [owner for owner in owners if not opts_out(owner)]
             if remaining or not owners:
                 yield path, remaining
+
+
+def _is_compared_beside(path: str, request: Request) -> bool:
+    """Return whether the gate's other comparison answers for the file."""
+    split = request.split
+    if split is None or not split.has_manifests:
+        return False
+    return request.stand_in is not None or (split.includes(path) and includes_folder(split.folders, path))
 
 
 def changes_only_image_tags(file: ChangedFile) -> bool:

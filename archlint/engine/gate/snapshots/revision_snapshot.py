@@ -118,13 +118,16 @@ class RevisionSnapshot:
         """Return a manifest's snapshot, reusing the document of its draft or linked system if there is one."""
         draft = self.drafts.get(source.name)
         already_parsed = draft or self._linked.get(source.name)
-        document = already_parsed.document if already_parsed else read(source.content, source.name)
+        document = already_parsed.document if already_parsed else self._read(source)
         on_disk = self._written_by_name.get(source.name)
         if on_disk is not None and on_disk != source:
             # The source is a rewritten copy, so keep its data but use the line numbers of the real file.
-            document = replace(read(on_disk.content, on_disk.name), data=document.data, layers=document.layers)
+            document = replace(self._read(on_disk), data=document.data, layers=document.layers)
         is_written = on_disk is not None and not self.report.drafted  # with `--from`, the manifest is in no file
         return SystemSnapshot(document, draft, is_written, self._link)
+
+    def _read(self, source: Source) -> Document:
+        return replace(read(source.content, source.name), default_slo=self.request.default_slo)
 
     @cached_property
     def _written_by_name(self) -> dict[str, Source]:

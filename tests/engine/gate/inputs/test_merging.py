@@ -1,4 +1,4 @@
-"""`archlint gate` where the base commit has no manifest."""
+"""`archlint gate` where the base commit has no manifest, and the change may add one."""
 
 from __future__ import annotations
 
@@ -73,12 +73,12 @@ def test_an_added_manifest_hides_nothing_and_repeats_nothing(name, options, arch
     assert blocked(archlint, *options) == SINGLE
 
 
-@pytest.mark.parametrize("name", ["plain", "live", "live without an SLO", "live for other files"])
+@pytest.mark.parametrize("name", ["plain", "live", "detached", "live without an SLO", "live for other files"])
 def test_adding_a_manifest_passes_and_says_if_less_is_checked_later(name, archlint):
     write({"archlint.yaml": MANIFESTS[name], "k8s/web.yaml": objects(4)})
     code, report = gate_report(archlint, TRUSTED)
     assert (code, not_judged(report)) == (0, [])
-    assert len(report["since"]["switched_off"]) == (name != "live")
+    assert len(report["since"]["switched_off"]) == (name in ("detached", "live for other files"))
 
 
 def test_the_risks_of_a_teams_first_manifest_need_a_review(archlint):
@@ -98,7 +98,7 @@ def test_an_ignore_in_a_deployment_file_counts_in_both_comparisons(name, archlin
 
 
 def test_an_added_manifest_is_checked_too(archlint):
-    write({"archlint.yaml": manifest(1), "k8s/web.yaml": objects(1)})
+    write({"archlint.yaml": manifest(1).replace("web", "admin"), "k8s/web.yaml": objects(1)})
     assert blocked(archlint) == [("LAW120", "archlint.yaml"), *SINGLE]
     write({"archlint.yaml": manifest("many")})
     assert blocked(archlint, TRUSTED) == [("MAN005", "archlint.yaml"), *SINGLE]
@@ -108,8 +108,9 @@ def test_an_added_manifest_is_checked_too(archlint):
 @pytest.mark.parametrize(
     "format", ["text", "full", "concise", "grouped", "sarif", "junit", "github", "gitlab", "markdown"]
 )
-def test_each_format_has_both_findings(format, archlint):
-    write({"archlint.yaml": manifest(1), "k8s/web.yaml": objects(1)})
+@pytest.mark.parametrize("service", ["web", "admin"])
+def test_each_format_names_both_files(format, service, archlint):
+    write({"archlint.yaml": manifest(1).replace("web", service), "k8s/web.yaml": objects(1)})
     result = archlint("gate", "--format", format)
     assert result.code == 1
     assert "k8s/web.yaml" in result.out

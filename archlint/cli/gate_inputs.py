@@ -1,0 +1,144 @@
+"""Chooses what `archlint gate` compares: the manifests, and the deployment files that these don't read or leave out."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Sequence
+from functools import cache, partial
+from typing import TYPE_CHECKING
+
+from archlint.cli.sources import objective_for, with_environment, with_sources
+from archlint.files.discovery import STANDARD_INPUT
+from archlint.files.paths import relative_path
+from archlint.notes import SETUP, Note
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.request import Request
+    from archlint.files.discovery import Source
+
+_FILES_NAMED = 3
+
+
+def with_gate_inputs(request: Request, source: str | None, further: tuple[str, ...], objective: str) -> Request:
+    """Return the request for all that the gate can read in its paths. `objective` is the default SLO."""
+    if source is not None:
+        return _noting_other_folders(with_sources(request, source, further, objective))
+    if STANDARD_INPUT in request.paths:
+        return _only_manifests(replace(request, default_slo=objective), further)
+    return _noting_other_folders(_all_inputs(request, further, objective))
+
+
+def _all_inputs(request: Request, further: tuple[str, ...], objective: str) -> Request:
+    from archlint.engine.gate.inputs.split import split_inputs
+    from archlint.engine.teams.reading import own_manifests
+    from archlint.files.live_manifests import is_live
+
+    of_manifests = replace(request, default_slo=objective)
+    base = _base_manifests(request, in_run=False)
+    in_run = base if request.workspace else _base_manifests(request, in_run=True)
+    if not in_run and (above := _manifests_above(request.places, base)):
+        in_run = above
+        of_manifests = replace(of_manifests, paths=(*request.places, *(manifest.name for manifest in above)))
+    without_copies, head = own_manifests(replace(of_manifests, allow_empty=True))
+    split = split_inputs(_folders(request), base, in_run, head)
+    of_files = replace(request, split=split, exclude=without_copies.exclude)
+    if split.folders and not split.has_manifests:
+        return _without_manifests(of_files, further, objective)
+    assert request.revision is not None
+    if not split.folders or not request.revision.commit:  # nothing is new in a first commit
+        return _only_manifests(of_manifests, further)
+    if any(map(is_live, head)):
+        of_manifests = with_environment(of_manifests)
+    beside = partial(_beside_manifests, of_files, further, objective, base, head)
+    return replace(of_manifests, allow_empty=True, split=split, deployment_files=cache(beside))
+
+
+def _only_manifests(request: Request, further: tuple[str, ...]) -> Request:
+    """Return the request. Raises UsageError for an option that only applies to deployment files on their own."""
+    return with_sources(request, None, further, objective_for(None, None))
+
+
+def _folders(request: Request) -> list[str]:
+    """Return the folders to search for deployment files. A path to a file only names a manifest."""
+    assert request.revision is not None
+    if request.workspace:
+        return [str(request.revision.repository.root)]
+    return [place for place in request.places if os.path.isdir(place)]
+
+
+def _base_manifests(request: Request, *, in_run: bool) -> Sequence[Source]:
+    """Return the team's manifests in the base commit: all, or with `in_run` those in the run's paths."""
+    from archlint.engine.teams.paths import exclusions, other_paths
+    from archlint.files.old_manifests import old_manifests
+
+    assert request.revision is not None
+    # The copies of other teams' manifests don't count. Which those are, the change must not decide.
+    copies = exclusions(other_paths(replace(request, may_choose_inputs=False), ()), request)
+    return old_manifests(request.revision, request.places, (*copies, *request.exclude), (), in_run)
+
+
+def _manifests_above(places: Sequence[str], manifests: Sequence[Source]) -> list[Source]:
+    """Return those of the manifests that are in the nearest folder which contains all the places."""
+    from archlint.engine.findings.scope import includes_folder
+    from archlint.engine.gate.inputs.split import folder_of
+
+    folders = map(folder_of, manifests)
+    above = [folder for folder in folders if all(includes_folder([folder], place) for place in places)]
+    nearest = max(above, key=len, default=None)
+    return [manifest for manifest in manifests if folder_of(manifest) == nearest]
+
+
+def _of_files(request: Request, further: tuple[str, ...], objective: str) -> Request:
+    from archlint.engine.request import Imports
+
+    assert request.split is not None
+    folders = tuple(dict.fromkeys(map(relative_path, request.split.folders)))
+    request = replace(request, paths=folders, workspace=False, other_paths=(), imports=Imports())
+    return with_sources(request, "auto", further, objective)
+
+
+def _without_manifests(request: Request, further: tuple[str, ...], objective: str) -> Request:
+    """Return the request for the deployment files and the code. It is an error if there is neither."""
+    from archlint.knowledge.languages import is_source_code
+
+    revision = request.revision
+    assert revision is not None
+    assert request.split is not None
+    has_code = any(map(is_source_code, (*revision.paths, *revision.changed)))
+    note = Note(f"{revision.revision} has no manifest here, so the gate assumes an SLO of {objective}", kind=SETUP)
+    request = replace(
+        request,
+        split=replace(request.split, has_code=has_code),
+        allow_empty=request.allow_empty or has_code,
+        setup_notes=(note, *request.setup_notes),
+    )
+    return _of_files(request, further, objective)
+
+
+def _beside_manifests(
+    request: Request, further: tuple[str, ...], objective: str, base: Sequence[Source], head: Sequence[Source]
+) -> Request:
+    """Return the request for the deployment files, with the SLOs and tiers of the manifests above them."""
+    from archlint.engine.gate.inputs.goals import goals_of
+
+    # `--set` and `--scale-load` name the manifests' values.
+    request = _of_files(replace(request, allow_empty=True, overrides=(), scale_load=None), further, objective)
+    assert request.from_files is not None
+    choice = replace(request.from_files.choice, goals=goals_of(base, head if request.allow_new_ignores else ()))
+    return replace(request, from_files=replace(request.from_files, choice=choice))
+
+
+def _noting_other_folders(request: Request) -> Request:
+    """Return the request with a note on the changed files that its paths leave out."""
+    from archlint.engine.findings.scope import includes_folder
+    from archlint.files.discovery import shown_path
+    from archlint.phrases import first_few, listed_names
+
+    assert request.revision is not None
+    changed = request.revision.changed if request.paths and not request.workspace else ()
+    outside = [shown_path(path) for path in changed if not includes_folder(request.folders, path)]
+    if not outside:
+        return request
+    text = f"the verdict is only about {listed_names(request.paths)}, not {first_few(outside, _FILES_NAMED)}"
+    return replace(request, setup_notes=(*request.setup_notes, Note(text, kind=SETUP)))

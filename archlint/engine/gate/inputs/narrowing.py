@@ -1,0 +1,53 @@
+"""Removes what the base's `from` leaves out from the comparison of the deployment files.
+
+That comparison still reads these files, because an overlay or a cluster's root elsewhere may refer to them. So a
+manifest in one folder never changes how the other folders are read.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.lazy_rows import LazyRows
+from archlint.engine.suppression.marking import with_findings
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.results import Report, ReportedFinding
+    from archlint.engine.gate.inputs.split import InputSplit
+
+
+def narrowed(report: Report, split: InputSplit) -> Report:
+    """Return the report without the results that are only about files which the split leaves out."""
+    since = report.since
+    assert since is not None
+    if not split.live and not split.detached:
+        return report
+
+    def counts(finding: ReportedFinding) -> bool:
+        return any(map(split.includes, (finding.file, *(edit.file for edit in finding.edits))))
+
+    def kept(findings: Iterable[ReportedFinding]) -> tuple[ReportedFinding, ...]:
+        return tuple(filter(counts, findings))
+
+    narrow_since = replace(
+        since,
+        fixed=kept(since.fixed),
+        revealed=kept(since.revealed),
+        documented=kept(since.documented),
+        accepted_worse=kept(since.accepted_worse),
+        no_longer_judged=tuple(unchecked for unchecked in since.no_longer_judged if counts(unchecked.finding)),
+        edits=LazyRows(lambda: (edit for edit in since.edits if split.includes(edit.file))),
+        named_edits=tuple(edit for edit in since.named_edits if split.includes(edit.file)),
+        files=tuple(verdict for verdict in since.files if split.includes(verdict.file)),
+        unread_deletions=tuple(edit for edit in since.unread_deletions if split.includes(edit.file)),
+        cautions=tuple(caution for caution in since.cautions if split.includes(caution.file)),
+    )
+    report = replace(
+        report,
+        since=narrow_since,
+        note_records=tuple(note for note in report.note_records if not note.file or split.includes(note.file)),
+        source_error_records=tuple(error for error in report.source_error_records if split.includes(error.file)),
+    )
+    return with_findings(report, kept(report.findings))

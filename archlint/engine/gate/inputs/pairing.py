@@ -1,0 +1,114 @@
+"""Pairs the findings that are one risk in the gate's two comparisons: on one line, or on one field of a component."""
+
+from __future__ import annotations
+
+import os
+from collections import defaultdict
+from collections.abc import Container, Iterator, Mapping, Sequence
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.fingerprint import route_steps
+from archlint.engine.findings.scope import includes_folder
+from archlint.files.discovery import is_manifest
+from archlint.manifest.names import normal
+from archlint.plugin import Trait
+from archlint.records import NamedTuple
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.results import Report, ReportedFinding
+
+_Field = tuple[str, ...]
+
+
+class RiskPair(NamedTuple):
+    """One risk in both comparisons. It `is_certain` on one line, or for one name below the manifest's folder."""
+
+    in_files: ReportedFinding
+    in_manifest: ReportedFinding
+    is_certain: bool
+
+    @property
+    def is_on_one_line(self) -> bool:
+        return _line(self.in_files) == _line(self.in_manifest)
+
+
+def risk_pairs(
+    in_files: Sequence[ReportedFinding], in_manifests: Sequence[ReportedFinding], of_files: Report
+) -> Iterator[RiskPair]:
+    """Yield each finding of the report `of_files` with each finding of the manifests that is the same risk."""
+    by_line: dict[tuple[str, int], list[ReportedFinding]] = defaultdict(list)
+    by_name: dict[str, list[ReportedFinding]] = defaultdict(list)
+    for finding in in_manifests:
+        by_line[_line(finding)].append(finding)
+        if finding.component and is_manifest(os.path.basename(finding.file)):
+            by_name[normal(finding.component)].append(finding)
+    deployed = {normal(name) for site in of_files.scope.sites.values() for name in site.whole_components}
+    for finding in in_files:
+        on_line = [twin for twin in by_line.get(_line(finding), ()) if _is_one_risk_on_line(finding, twin)]
+        yield from (RiskPair(finding, twin, is_certain=True) for twin in on_line)
+        namesakes, is_certain = _namesakes(finding, by_name, deployed)
+        fields = _fields(finding, of_files) if namesakes else ()
+        yield from (RiskPair(finding, twin, is_certain) for twin in namesakes if _is_one_risk(finding, fields, twin))
+
+
+def is_weakening(finding: ReportedFinding) -> bool:
+    return Trait.WEAKENING in finding.traits
+
+
+def _line(finding: ReportedFinding) -> tuple[str, int]:
+    return finding.file, finding.place.line
+
+
+def _namesakes(
+    finding: ReportedFinding, by_name: Mapping[str, Sequence[ReportedFinding]], deployed: Container[str]
+) -> tuple[Sequence[ReportedFinding], bool]:
+    """Return one manifest's findings on a deployed component, and whether they are certain to be about it."""
+    words = normal(finding.component).split("-")
+    namesakes = by_name.get("-".join(words), ())
+    above = {twin.file for twin in namesakes if includes_folder([os.path.dirname(twin.file)], finding.file)}
+    if above:
+        nearest = max(sorted(above), key=lambda file: len(os.path.realpath(os.path.dirname(file))))
+        return [twin for twin in namesakes if twin.file == nearest], True
+    # A release or a namespace often adds a prefix, as in `production-web`.
+    endings = ("-".join(words[start:]) for start in range(1, len(words)))
+    similar = namesakes or [twin for name in endings if name not in deployed for twin in by_name.get(name, ())]
+    is_unique = len({(twin.file, twin.component) for twin in similar}) == 1
+    return similar if is_unique else (), False
+
+
+def _fields(finding: ReportedFinding, report: Report) -> list[_Field]:
+    """Return the finding's field. A weakening in a deployment file only has a line, so return those that it sets."""
+    assert report.since is not None
+    if not is_weakening(finding):
+        return [_field(finding.path)]
+    return [_field(edit.path) for edit in report.since.edits if (edit.file, edit.line) == _line(finding)]
+
+
+def _field(route: str) -> _Field:
+    """Return the steps of a route below its component."""
+    return tuple(map(normal, route_steps(route)[2:]))
+
+
+def _is_one_risk(finding: ReportedFinding, fields: Sequence[_Field], twin: ReportedFinding) -> bool:
+    twin_field = _field(twin.path)
+    # In one comparison too, the risk that an edit adds is shown in place of the weakened safeguard.
+    if is_weakening(finding) or is_weakening(twin):
+        return any(_overlap(field, twin_field) for field in fields)
+    return _rule(finding) == _rule(twin) and twin_field in fields
+
+
+def _is_one_risk_on_line(finding: ReportedFinding, twin: ReportedFinding) -> bool:
+    if is_weakening(finding) or is_weakening(twin):
+        return True
+    return _rule(finding) == _rule(twin) and _field(finding.path) == _field(twin.path)
+
+
+def _overlap(first: _Field, second: _Field) -> bool:
+    """Return whether two fields are equal, or one is inside the other."""
+    shared = min(len(first), len(second))
+    return shared > 0 and first[:shared] == second[:shared]
+
+
+def _rule(finding: ReportedFinding) -> tuple[str, str]:
+    """Return the finding's selector, and its check's own key unless that only repeats the component or route."""
+    return finding.selector, "" if finding.key in (finding.component, finding.path) else finding.key
