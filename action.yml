@@ -21,7 +21,7 @@ inputs:
     description: "Set to `true` to post and update a pull request comment. Requires the `pull-requests: write` permission"
     default: ""
   working-directory:
-    description: The folder to check. It is searched recursively for manifests
+    description: The folder to check, recursively. `gate` covers the repository, unless `args` has a path such as `.`
     default: .
 
 runs:
