@@ -51,7 +51,8 @@ def _all_inputs(request: Request, further: tuple[str, ...], objective: str) -> R
     if any(map(is_live, head)):
         of_manifests = with_environment(of_manifests)
     beside = partial(_beside_manifests, of_files, further, objective, base, head)
-    return replace(of_manifests, allow_empty=True, split=split, deployment_files=cache(beside))
+    allow_empty = request.allow_empty or not head  # the change may delete the last manifest
+    return replace(of_manifests, allow_empty=allow_empty, split=split, deployment_files=cache(beside))
 
 
 def _only_manifests(request: Request, further: tuple[str, ...]) -> Request:

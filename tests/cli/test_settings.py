@@ -206,7 +206,7 @@ def test_excluding_once_does_not_prune(archlint: Run) -> None:
     assert Path(".archlint-baseline.json").read_text() == before
 
 
-def test_show_files_and_exclude(archlint: Run, folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_show_files_and_exclude(archlint: Run, monkeypatch: pytest.MonkeyPatch) -> None:
     for name in ("archlint.yaml", "gen/archlint.yaml", "gen/kept/archlint.yaml", "old/a.archlint.yaml", "old/b.yaml"):
         write(SHOP, name)
     write("/gen/*\n!/gen/kept/\n", ".gitignore")
@@ -218,7 +218,7 @@ def test_show_files_and_exclude(archlint: Run, folder: Path, monkeypatch: pytest
     monkeypatch.chdir("gen")
     assert files(archlint) == ["kept/archlint.yaml"]
     assert files(archlint, "../old") == ["../old/a.archlint.yaml"]
-    assert files(archlint, "--workspace") == [str(folder / "archlint.yaml"), "kept/archlint.yaml"]
+    assert files(archlint, "--workspace") == ["../archlint.yaml", "kept/archlint.yaml"]
 
 
 def test_what_is_named_is_read_even_where_it_is_left_out_unless_forced(archlint: Run) -> None:

@@ -120,6 +120,12 @@ def test_a_live_manifest_decides_for_the_paths_in_its_from(archlint):
     assert blocked(archlint) == SINGLE
 
 
+def test_a_live_manifest_without_files_is_still_an_error(archlint):
+    commit({"docs/archlint.yaml": LIVE, **PAY})
+    write({"docs/archlint.yaml": LIVE.replace("99.9%", "99.95%")})
+    assert archlint("gate").code == 2
+
+
 def test_check_reads_only_what_its_options_say(archlint):
     cut_replicas({"archlint.yaml": manifest(3)})
     result = archlint("check", "--new-since", "HEAD", "--fail-on", "warning")
