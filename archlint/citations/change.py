@@ -27,12 +27,11 @@ from archlint.citations.related import (
     uses_of,
 )
 from archlint.citations.signs import signs_of
-from archlint.citations.snapshots import folders_of, path_from_root, snapshot_of
+from archlint.citations.snapshots import files_of, folders_of, path_from_root
 from archlint.citations.source_files import CodeFile, Unreadable, lines_gained
 from archlint.citations.spans import CodeSpan
 from archlint.citations.touched import EditedCitation, Touched, UnlocatedCitation, without_repeats
 from archlint.citations.watched_edits import drops_key, is_harmless
-from archlint.files.boundary import root_of
 from archlint.files.discovery import Source, may_cite_code
 from archlint.files.gitignore import Rules
 from archlint.files.revision import Difference, Revision
@@ -44,7 +43,6 @@ from archlint.records import replace
 from archlint.source_code.budget import RunBudget
 
 if TYPE_CHECKING:
-    from archlint.citations.new_retries import LocatedWrite
     from archlint.citations.verified_edits import TextEdits
 
 _FEW_FILES = 20
@@ -56,10 +54,8 @@ class CodeChange:
 
     def __init__(self, difference: Difference) -> None:
         revision = difference if isinstance(difference, Revision) else None
-        self.root = str(revision.repository.root) if revision else root_of(os.curdir)
+        self.root, self.before, self.after = files_of(difference)
         self.changed = [path_from_root(path, self.root) for path in difference.changed]
-        self.before = snapshot_of(difference.tree, self.root)
-        self.after = snapshot_of(difference.now, self.root)
         self._folders_before = folders_of(difference.tree, self.root)
         self._folders_after = folders_of(difference.now, self.root)
         self._revision = revision
@@ -68,7 +64,6 @@ class CodeChange:
         self._base_locators: dict[tuple[str, str], Locator] = {}
         self._touched = cache(self._find_touched)
         self._follower = cache(self._follower_for)
-        self._retried_writes_in = cache(self._find_retried_writes)
 
     @cached_property
     def edits_source_code(self) -> bool:
@@ -294,26 +289,8 @@ class CodeChange:
         works = added_work([(self.before(path), self.after(path)) for path in paths])
         return [work for work in works if code.owns(work.file.path)]
 
-    def new_retried_writes(
-        self, head: Locator, manifests: Sequence[str], exclude: Sequence[Rules]
-    ) -> Iterator[LocatedWrite]:
-        """Yield the writes in one manifest's production code that the change lets a retry duplicate."""
-        code = self._described_code(head, manifests, exclude)
-        for language in code.languages:
-            if code.application_in(language, self.changed):
-                all_paths = {*(self._revision.paths if self._revision else code.cited), *self.changed}
-                yield from self._retried_writes_in(language.name, code.application_in(language, sorted(all_paths)))
-
-    def _find_retried_writes(self, language: str, paths: tuple[str, ...]) -> list[LocatedWrite]:
-        from archlint.citations.retry_focus import retry_focus
-
-        edits = [(self.before(path), self.after(path)) for path in sorted(set(paths).intersection(self.changed))]
-        focus = retry_focus(edits, paths, self.after)
-        if focus is not None and not focus:
-            return []
-        from archlint.citations.new_retries import added_retried_writes
-
-        return added_retried_writes(language, paths, self.before, self.after, focus)
+    def code_cited_by(self, manifest: Source) -> DescribedCode:
+        return self._described_code(self.base_citations(read(manifest.content, manifest.name)), (), ())
 
     def _described_code(self, head: Locator, manifests: Sequence[str], exclude: Sequence[Rules]) -> DescribedCode:
         folders = {posixpath.dirname(self.path_of(name)) for name in manifests}
@@ -337,8 +314,6 @@ def edits_or_adds_work(difference: Difference, manifests: tuple[Source, ...], ex
         citations = change.base_citations(document)
         is_edited = any(not touched.still_holds for touched in change.touched(citations))
         if is_edited or change.missing(citations) or change.new_work(citations, names, exclude):
-            return True
-        if any(change.new_retried_writes(citations, names, exclude)):
             return True
     return False
 

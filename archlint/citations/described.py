@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import os
 import posixpath
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Sequence
 
 from archlint.citations.locating import Locator
 from archlint.citations.source_files import Unreadable
 from archlint.files.gitignore import Rules, TrackedExclusion
-from archlint.knowledge.languages import Language, is_source_code, language_of, may_configure_worker
+from archlint.knowledge.languages import is_source_code, language_of
 
 
 class DescribedCode:
@@ -19,19 +19,19 @@ class DescribedCode:
         self, locator: Locator, manifest_folders: Collection[str], root: str, exclude: Sequence[Rules]
     ) -> None:
         files = (file for file in map(locator.file_of, locator.values) if file.problem is not Unreadable.OUTSIDE)
-        self.cited = [file.path for file in files]
+        cited = [file.path for file in files]
         # Only the cited languages count, which leaves out a browser's retries beside a Ruby server.
-        self.languages = sorted({language_of(path) for path in self.cited if is_source_code(path)})
-        self._served = locator.served
+        self.languages = sorted({language_of(path) for path in cited if is_source_code(path)})
+        self.served = locator.served
         self._root = root
         self._exclusion = TrackedExclusion(exclude) if exclude else None
-        own_files = (locator.path, *self.cited)
-        self._home = posixpath.commonpath([posixpath.dirname(file) for file in own_files])
-        inner_folders = (folder for folder in manifest_folders if folder != self._home and _is_in(folder, self._home))
+        own_files = (locator.path, *cited)
+        self.home = posixpath.commonpath([posixpath.dirname(file) for file in own_files])
+        inner_folders = (folder for folder in manifest_folders if folder != self.home and _is_in(folder, self.home))
         self._foreign = [folder for folder in inner_folders if not any(_is_in(file, folder) for file in own_files)]
 
     def is_served(self, path: str) -> bool:
-        if path not in self._served or self._served.is_front_end(path):
+        if path not in self.served or self.served.is_front_end(path):
             return False
         return not (self._exclusion and self._exclusion.leaves_out_path_or_parent(os.path.join(self._root, path)))
 
@@ -40,12 +40,7 @@ class DescribedCode:
 
         Subfolders that belong to other manifests don't count.
         """
-        return _is_in(path, self._home) and not any(_is_in(path, folder) for folder in self._foreign)
-
-    def application_in(self, language: Language, paths: Iterable[str]) -> tuple[str, ...]:
-        """Return those of the paths that are the manifest's code in this language, or may configure its workers."""
-        wanted = (path for path in paths if language_of(path) == language or may_configure_worker(path))
-        return tuple(path for path in wanted if self.owns(path) and self.is_served(path))
+        return _is_in(path, self.home) and not any(_is_in(path, folder) for folder in self._foreign)
 
 
 def _is_in(path: str, folder: str) -> bool:

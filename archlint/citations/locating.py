@@ -79,7 +79,7 @@ class Locator:
         self.document = document
         self.path = path
         self.values = cited_values(document)
-        self.served = ServedCode(possible for value in self.values for possible in self.paths_of(value))
+        self.served = ServedCode.around(possible for value in self.values for possible in self.paths_of(value))
         self.written = cache(self._find_written)
         self.timeline = timeline
         self._follower = cache(self._follower_from)

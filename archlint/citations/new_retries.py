@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Collection, Hashable, Sequence
+from collections.abc import Callable, Collection, Hashable, Mapping, Sequence
 
 from archlint.citations.pairing import unpaired
 from archlint.citations.snapshots import Snapshot
@@ -12,7 +12,7 @@ from archlint.files.log import debug
 from archlint.knowledge.languages import is_source_code
 from archlint.records import NamedTuple
 from archlint.source_code.retries.application import ApplicationCode
-from archlint.source_code.retries.detector import RetriedWrite, retried_writes
+from archlint.source_code.retries.detector import RetriedWrite, RetriedWrites, retried_writes
 
 
 class LocatedWrite(NamedTuple):
@@ -23,28 +23,44 @@ class LocatedWrite(NamedTuple):
 
 
 def added_retried_writes(
-    language: str, paths: Sequence[str], before: Snapshot, after: Snapshot, focus: Collection[str] | None
+    language: str, focuses: Mapping[tuple[str, ...], Collection[str] | None], before: Snapshot, after: Snapshot
 ) -> list[LocatedWrite]:
-    """Return the new retried writes in one language. Each passes through a file of `focus`, unless that is None."""
-    head = retried_writes(ApplicationCode(language, paths, lambda path: after(path).text), focus)
-    for path, line in head.unfollowed:  # its new jobs, retries and writes still need a review
+    """Return the new retried writes in one language. `focuses` has the paths of each edited application.
+
+    Each new write passes through a file of its application's focus, unless that is None.
+    """
+
+    def search(paths: Sequence[str], files: Snapshot, focus: Collection[str] | None) -> RetriedWrites:
+        return retried_writes(ApplicationCode(language, paths, lambda path: files(path).text), focus)
+
+    heads = {paths: search(paths, after, focus) for paths, focus in focuses.items()}
+    for path, line in (place for head in heads.values() for place in head.unfollowed):
         debug("retries in %s:%d can't be followed", path, line + 1)
-    found = (*head.writes, *head.doubtful)
-    if not found:
+    if not any(map(_writes_in, heads.values())):
         return []
-    # The same retry may have taken another route before, or been in a file that no longer has it.
-    if focus is not None:
-        edited = (path for path in paths if is_source_code(path) and before(path).content != after(path).content)
-        focus = {*edited, *(path for write in found for path in write.files)}
-    base = retried_writes(ApplicationCode(language, paths, lambda path: before(path).text), focus)
-    # Repairing a syntax error adds no risk.
-    unknown = {path for path, _ in base.unfollowed} - {path for path, _ in head.unfollowed}
-    added = [_located(write, after) for write in found if unknown.isdisjoint(write.files)]
-    removed = [_located(write, before) for write in (*base.writes, *base.doubtful)]
+    added: list[LocatedWrite] = []
+    removed: list[LocatedWrite] = []
+    # Code may move between applications, so the writes of all are paired together.
+    for paths, head in heads.items():
+        focus = focuses[paths]
+        if focus is not None:
+            # The same retry may have taken another route before, or been in a file that no longer has it.
+            edited = {path for path in paths if is_source_code(path) and before(path).content != after(path).content}
+            head = head if _writes_in(head) else search(paths, after, edited)
+            focus = edited.union(*(write.files for write in _writes_in(head)))
+        base = search(paths, before, focus)
+        # Repairing a syntax error adds no risk.
+        unknown = {path for path, _ in base.unfollowed} - {path for path, _ in head.unfollowed}
+        added += (_located(write, after) for write in _writes_in(head) if unknown.isdisjoint(write.files))
+        removed += (_located(write, before) for write in _writes_in(base))
     keys = _keys(before, after)
     doubtful = (located for located in unpaired(added, removed, keys) if located.write.doubt)
     # A doubt that becomes certain is a new risk.
     return [*unpaired(_certain(added), _certain(removed), keys), *doubtful]
+
+
+def _writes_in(found: RetriedWrites) -> tuple[RetriedWrite, ...]:
+    return *found.writes, *found.doubtful
 
 
 def _certain(writes: Sequence[LocatedWrite]) -> list[LocatedWrite]:

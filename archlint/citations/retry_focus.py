@@ -2,18 +2,21 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 
 from archlint.citations.snapshots import Snapshot
 from archlint.citations.source_files import CodeFile
 from archlint.citations.spans import definition_around
-from archlint.source_code.retries.neighbours import FileNeighbours
-from archlint.source_code.retries.signs import has_retry_loop, has_sign
+from archlint.knowledge.languages import is_source_code
+from archlint.source_code.retries.neighbours import FileNeighbours, declared_names, plain_words
+from archlint.source_code.retries.signs import has_retry_loop, has_sign, may_set_retries, may_write
 from archlint.source_code.vocabulary import has_word
 
 _MAX_LINES = 50
 """Finding the function around a line takes a search, and a helper's file has few such lines."""
+_CONTAINER = re.compile(r"\s*(?:\w+ +){0,3}(?:class|module|namespace|trait) |\s*\{\s*$")
 
 Edit = tuple[CodeFile, CodeFile]
 
@@ -24,7 +27,8 @@ def retry_focus(edits: Sequence[Edit], paths: Sequence[str], after: Snapshot) ->
     `paths` are the application's files, and `edits` are those of them that change.
     """
     if any(_acts_from_afar(old, new) or _acts_from_afar(new, old) for old, new in edits):
-        return None
+        has_write = any(may_write(after(path).text) for path in paths if is_source_code(path))
+        return None if has_write else set()
     neighbours = FileNeighbours(paths, lambda path: after(path).text)
     focus: set[str] = set()
     for old, new in edits:
@@ -36,12 +40,49 @@ def retry_focus(edits: Sequence[Edit], paths: Sequence[str], after: Snapshot) ->
 
 def _files_on_routes(old: CodeFile, new: CodeFile, neighbours: FileNeighbours) -> set[str]:
     """Return the files of which a retried write passes through one, if an edit of this file adds it."""
-    files = {new.path} if neighbours.writes_near(new.path) else set()
+    is_on_route = neighbours.writes_near(new.path) and _may_edit_route(old, new, neighbours)
+    files = {new.path} if is_on_route else set()
     # No route passes through an interface, or a file that only creates the provider's client. But it may need them.
     files |= neighbours.writes_behind(new.path)
     if not files and has_sign("payment provider", _text_of(new, _lines_only_in(new, old))):
         return neighbours.writes_using(new.path)
     return files
+
+
+def _may_edit_route(old: CodeFile, new: CodeFile, neighbours: FileNeighbours) -> bool:
+    """Return whether a file has a job, a retry or a write, or its edit is in code that may call a write."""
+    if any(has_sign(sign, new.text) for sign in ("retry or job", "payment provider", "certain key")):
+        return True
+    names = neighbours.names_leading_to_writes(new.path)
+    return _edits_caller(old, new, names) or _edits_caller(new, old, names)
+
+
+def _edits_caller(file: CodeFile, other: CodeFile, names: set[str]) -> bool:
+    """Return whether `other` lacks a definition of `file` that may lead to these names, or that such a one uses."""
+    names = set(names)
+    waiting = _definitions_in(file)
+    callers: list[str] = []
+    while found := [code for code in waiting if not names.isdisjoint(plain_words(code))]:
+        callers += found
+        waiting = [code for code in waiting if code not in found]
+        names.update(*map(declared_names, found))
+    used = set().union(*map(plain_words, callers))
+    helpers = [code for code in waiting if not used.isdisjoint(declared_names(code))]
+    return not set(_definitions_in(other)).issuperset((*callers, *helpers))
+
+
+def _definitions_in(file: CodeFile) -> list[str]:
+    """Return the code of each function with its decorators, and of each statement outside a function."""
+    definitions = []
+    line = 0
+    while line < len(file.lines):
+        end = line + 1
+        if file.signatures[line]:
+            # A class is split into its members.
+            end = end if _CONTAINER.match(file.lines[line]) else file.block(line).stop
+            definitions.append("\n".join(filter(str.strip, file.lines[line:end])))
+        line = end
+    return definitions
 
 
 def _code_of(file: CodeFile) -> list[tuple[int, str]]:
@@ -61,6 +102,8 @@ def _text_of(file: CodeFile, lines: Iterable[int]) -> str:
 
 def _acts_from_afar(file: CodeFile, other: CodeFile) -> bool:
     """Return whether the lines that only `file` has may set the retries or the key of code that it doesn't call."""
+    if not file.language.is_source and not may_set_retries(file.path, file.text):
+        return False
     edited = _lines_only_in(file, other)
     code = _text_of(file, edited)
     if has_sign("retry setting", code) or has_word("retry setting", code) or has_sign("certain key", code):

@@ -5,12 +5,13 @@ from __future__ import annotations
 import os
 import posixpath
 from collections.abc import Callable, Iterator
-from functools import cache
+from functools import cache, lru_cache
 
 from archlint.citations.source_files import MAX_BYTES, CodeFile, Unreadable
-from archlint.files.boundary import why_outside
+from archlint.files.boundary import root_of, why_outside
 from archlint.files.errors import UsageError
 from archlint.files.log import debug
+from archlint.files.revision import Difference, Revision
 from archlint.files.tree import Tree
 
 Snapshot = Callable[[str], CodeFile]
@@ -38,6 +39,13 @@ def snapshot_of(tree: Tree, root: str) -> Snapshot:
         return CodeFile(path, content)
 
     return file_at
+
+
+@lru_cache(maxsize=1)  # cited code and retried writes are in the same files
+def files_of(difference: Difference) -> tuple[str, Snapshot, Snapshot]:
+    """Return the repository's root, and its files before and after a change."""
+    root = str(difference.repository.root) if isinstance(difference, Revision) else root_of(os.curdir)
+    return root, snapshot_of(difference.tree, root), snapshot_of(difference.now, root)
 
 
 def folders_of(tree: Tree, root: str) -> FolderLister:

@@ -11,11 +11,12 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.other_systems import NO_OTHERS, OtherSystems
 from archlint.engine.registry.selection import ALL, Layer, split_selectors, validate_selectors
 from archlint.engine.running.time_limit import CHECK_TIMEOUT
-from archlint.files.discovery import STANDARD_INPUT, Source, may_cite_code, searched_paths
+from archlint.files.discovery import STANDARD_INPUT, Source, is_manifest, may_cite_code, searched_paths
 from archlint.files.tree import DISK, Tree
 from archlint.records import dataclass, field, replace
 
 if TYPE_CHECKING:
+    from archlint.citations.new_retries import LocatedWrite
     from archlint.engine.configuration.search import Configurations
     from archlint.engine.configuration.settings import SettingsFinder
     from archlint.engine.registry.registry import Registry
@@ -167,6 +168,38 @@ def with_files(request: Request, files: FromFiles) -> Request:
     )
     folder = path if os.path.isdir(path) else os.path.dirname(path)
     return replace(request, from_files=files, stand_in=Source(os.path.join(folder, "archlint.yaml"), STAND_IN_MANIFEST))
+
+
+def changes_code(revision: Difference, manifests: Sequence[Source], request: Request) -> bool:
+    """Return whether a change needs a review of its code, even if these manifests are unchanged."""
+    return changes_cited_code(revision, manifests, request) or bool(retried_writes_of(revision, manifests, request))
+
+
+def retried_writes_of(revision: Difference, manifests: Sequence[Source], request: Request) -> Sequence[LocatedWrite]:
+    """Return the writes in the run's production code that a change lets a retry duplicate."""
+    if not any(_may_change_retries(path, revision) for path in revision.changed):
+        return ()
+    from archlint.citations.retry_search import new_retried_writes
+    from archlint.citations.snapshots import files_of
+
+    root, _, _ = files_of(revision)
+    folders = (root,) if request.workspace else tuple(request.folders)
+    return new_retried_writes(revision, folders, tuple(filter(may_cite_code, manifests)), request.exclude)
+
+
+def _may_change_retries(path: str, revision: Difference) -> bool:
+    """Return whether a changed file is source code or may hold a worker's retries. This imports very little."""
+    from archlint.knowledge.languages import is_source_code, may_configure_worker
+
+    name = os.path.basename(path)
+    if is_manifest(name) or not may_configure_worker(name):
+        return is_source_code(name)
+    from archlint.citations.snapshots import files_of, path_from_root
+    from archlint.source_code.retries.signs import may_set_retries
+
+    root, before, after = files_of(revision)
+    path = path_from_root(path, root)
+    return any(may_set_retries(path, files(path).text) for files in (before, after))
 
 
 def changes_cited_code(revision: Difference, manifests: Sequence[Source], request: Request) -> bool:

@@ -15,7 +15,7 @@ from archlint.engine.fixes.stage import try_advised_values, with_tried_fixes
 from archlint.engine.linting import check_linked, check_sources, load_and_link
 from archlint.engine.registration import load_registry
 from archlint.engine.reporting.causes import shared_value_cause
-from archlint.engine.request import Request, changes_cited_code, settings_finder
+from archlint.engine.request import Request, changes_code, settings_finder
 from archlint.engine.suppression.admission import Admits, admit_all
 from archlint.engine.teams.links import all_stand_alone
 from archlint.engine.texts import names_of, read_sources
@@ -294,7 +294,7 @@ def _side_checker_for(
     """Return the function that checks one side of a comparison. For live manifests it uses the cache, if allowed."""
     assert request.revision is not None
     # If the change edits code that a manifest cites, trials of those edits would wrongly get the cached report.
-    if request.cache and any(map(is_live, sources)) and not changes_cited_code(request.revision, sources, request):
+    if request.cache and any(map(is_live, sources)) and not changes_code(request.revision, sources, request):
         from archlint.engine.caching.reports import ReportCache
 
         return ReportCache(check_side, sources, request, settings_of, registry)

@@ -53,9 +53,9 @@ class ChangedCode:
 class UncitedPayment:
     """A payment without an idempotency key, or any write whose key is `renewed_at` a line inside its retry.
 
-    `citation` is its `FILE:LINE`. `does` describes a payment, and `key` is its provider's name for the key. Both are
-    empty for other writes. `reason` says why the code at `retried_at` runs it again. If the retries outlast the
-    provider's keys, `outlasted_lifetime` is how many seconds it keeps them.
+    `citation` is its `FILE:LINE`, or empty unless its manifest cites code. `does` describes a payment, and `key` is its
+    provider's name for the key. Both are empty for other writes. `reason` says why the code at `retried_at` runs it
+    again. If the retries outlast the provider's keys, `outlasted_lifetime` is how many seconds it keeps them.
     """
 
     at: Origin

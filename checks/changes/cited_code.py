@@ -118,9 +118,8 @@ def uncited_code(write: UncitedPayment) -> Iterator[FileFinding]:
     - Any write's idempotency key is generated inside its retry.
 
     A guard only protects the write if the value that is saved before it makes the next attempt skip it. A guard or a
-    job's retry option that archlint can't evaluate makes the verdict "Needs review", as do other new jobs, schedules,
-    retries and provider writes. The check only applies if the manifest cites code, and only to the languages that it
-    cites.
+    job's retry option that archlint can't evaluate makes the verdict "Needs review". The check needs no manifest. If
+    one cites code, other new jobs, schedules, retries and provider writes need a review too.
 
     Why it matters: a lost response looks like a failure, although the write was applied. The provider only recognises
     the next attempt if it has the same key. A key that an SDK generates only covers that SDK's own retries.
@@ -128,7 +127,7 @@ def uncited_code(write: UncitedPayment) -> Iterator[FileFinding]:
     At 3 AM: the provider was slow for ten minutes, and hundreds of customers have paid twice.
 
     How to fix: derive the idempotency key from the record's ID, and send it on every attempt. End the retries before
-    the provider expires the key. Then add the call to the manifest, with an origin that cites it.
+    the provider expires the key. If your manifest cites code, add the call with an origin that cites it.
 
     When it is wrong: the write is protected in a way that archlint can't follow, or the retry never reaches it. Add the
     printed ignore comment, with your reason.
@@ -139,9 +138,7 @@ def uncited_code(write: UncitedPayment) -> Iterator[FileFinding]:
         archlint: 1
         system: {name: shop}
         services:
-          web: {timeout: 30s, origins: {timeout: "read gunicorn.conf.py:1"}}
-        --- # gunicorn.conf.py
-        timeout = 30
+          web: {timeout: 30s}
         --- # fees.py, before
         import stripe
         --- # fees.py
@@ -154,9 +151,7 @@ def uncited_code(write: UncitedPayment) -> Iterator[FileFinding]:
         archlint: 1
         system: {name: shop}
         services:
-          web: {timeout: 30s, origins: {timeout: "read gunicorn.conf.py:1"}}
-        --- # gunicorn.conf.py
-        timeout = 30
+          web: {timeout: 30s}
         --- # fees.py, before
         import stripe
         --- # fees.py
@@ -181,12 +176,14 @@ def uncited_code(write: UncitedPayment) -> Iterator[FileFinding]:
     if write.outlasted_lifetime:
         lifetime = show(write.outlasted_lifetime, "s")
         fix += f" Stop retrying within {lifetime}, because the provider may expire the key after that."
+    if write.citation:
+        fix += f" Then add the call to the manifest, with `read {write.citation}` for its `idempotency`"
+        fix += " under `origins`."
     harm = "pay twice" if write.does else "write twice"
     yield FileFinding(
         at=write.at,
         summary=summary,
         message=f"{call} {problem}, so it may {harm} after a lost response ({write.reason}, {write.retried_at})",
-        remedy=f"{fix} Then add the call to the manifest, with `read {write.citation}` for its "
-        "`idempotency` under `origins`.",
+        remedy=fix,
         related=tuple(related),
     )

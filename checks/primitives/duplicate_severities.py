@@ -125,9 +125,9 @@ SEVERITIES: tuple[Grade[Duplicate], ...] = (
     ),
     Grade(
         INFO,
-        "a job found in source code repeats a write, and `duplicates` is not set",
+        "a job found in source code repeats a write, and the harm is unknown",
         "the job may never run",
-        lambda duplicate: isinstance(duplicate.cause, JobRetry) and not duplicate.cause.is_harm_stated,
+        lambda duplicate: isinstance(duplicate.cause, JobRetry) and duplicate.harm is not Harm.HARMFUL,
     ),
     Grade(WARNING, "a timer sends a notification", "it is duplicated on every run", _is_notice_on_timer),
     Grade(
@@ -176,7 +176,7 @@ SEVERITIES: tuple[Grade[Duplicate], ...] = (
     ),
     Grade(
         WARNING,
-        "a job found in source code repeats a write, with `duplicates: harmful`",
+        "a job found in source code repeats a harmful write, such as a payment",
         "the job may never run",
         lambda duplicate: isinstance(duplicate.cause, JobRetry),
     ),

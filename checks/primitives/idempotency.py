@@ -194,13 +194,13 @@ def duplicate_delivery_unhandled(consume: Consume, analyses: Analyses) -> Iterat
     | info | `duplicates: harmless` is set | the team accepts duplicates |
     | info | the target holds disposable data | a duplicate costs little |
     | info | `commit: before-work` without `delivery`, `max_deliveries` or `dedupe: none` | loss is more likely |
-    | info | a job found in source code repeats a write, and `duplicates` is not set | the job may never run |
+    | info | a job found in source code repeats a write, and the harm is unknown | the job may never run |
     | warning | a notification is sent in a critical context | a duplicate may matter |
     | info | any other notification | losing it is worse than sending it twice |
     | info | no write, `dedupe` or SLO is declared | there is no sign of harm |
     | warning | all declared calls are reads | the consumer may have other side effects |
     | warning | the duplicate comes only from a default setting | you may have changed it |
-    | warning | a job found in source code repeats a write, with `duplicates: harmful` | the job may never run |
+    | warning | a job found in source code repeats a harmful write, such as a payment | the job may never run |
     | warning | an earlier write has an idempotency key, but `guard` is not set | it may catch the duplicate |
     | warning | the declared safeguard has a gap | it catches only some duplicates |
     | warning | no safeguard is declared | the code may still have one |

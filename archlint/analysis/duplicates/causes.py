@@ -157,7 +157,6 @@ class JobRetry:
 
     job: str
     reason: str
-    is_harm_stated: bool
 
 
 Resend = Retry | Hedge | Restart

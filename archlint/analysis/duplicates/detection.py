@@ -436,14 +436,9 @@ def _is_retried_in_code(call: Call) -> bool:
 def _repeated_job_write(call: Call, consume: Consume) -> RepeatedCall:
     """Return the duplicate for a write that a retried background job makes without a stable idempotency key."""
     job = call.operation or ""  # a draft declares each job as an operation
-    elements = (call, *call.targets, consume, consume.consumer)
-    cause = JobRetry(
-        job,
-        reason=stated(call.caller.spec, "operations")[job].description or "it is retried",
-        is_harm_stated=any(stated(element.spec, "duplicates") == "harmful" for element in elements),
-    )
+    cause = JobRetry(job, reason=stated(call.caller.spec, "operations")[job].description or "it is retried")
     # The source was read, and shows that no stable key is passed.
-    return RepeatedCall(call, cause, Coverage.ABSENT, harm_of_call(call))
+    return RepeatedCall(call, cause, Coverage.ABSENT, harm_of_writes(consume, [call]))
 
 
 def _states_other_harm_of_jobs(consume: Consume) -> bool:

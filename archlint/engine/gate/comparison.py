@@ -10,7 +10,7 @@ from archlint.engine.gate.change_checks.repeated_findings import without_repeate
 from archlint.engine.gate.change_checks.runs import with_runs
 from archlint.engine.gate.checking import SnapshotChecker, check_revisions
 from archlint.engine.gate.deciding.new_findings import NewFindings
-from archlint.engine.request import changes_cited_code
+from archlint.engine.request import changes_code
 from archlint.files.discovery import Source, may_cite_code
 from archlint.plugin import Trait
 from archlint.records import NamedTuple
@@ -99,7 +99,7 @@ def _may_drop_inputs(change: RevisionPair) -> bool:
 
 
 def _needs_code_review(context: GateContext[Difference], base_sources: Sequence[Source]) -> bool:
-    """Return whether the change edits a manifest that cites code, or that code."""
+    """Return whether the change edits a manifest that cites code, edits that code, or adds a retried write."""
     if not context.is_primary:
         return False  # all environments run the same code
     revision = context.revision
@@ -107,4 +107,4 @@ def _needs_code_review(context: GateContext[Difference], base_sources: Sequence[
     names = {source.name for source in context.sources}
     replaced = [source for source in base_sources if source.name in names or not revision.now.has(source.name)]
     edited = set(replaced).symmetric_difference(context.sources) if revision.changed else ()
-    return any(map(may_cite_code, edited)) or changes_cited_code(revision, context.sources, context.request)
+    return any(map(may_cite_code, edited)) or changes_code(revision, context.sources, context.request)

@@ -15,7 +15,7 @@ from archlint.engine.findings.results import Report, Since, Summary
 from archlint.engine.gate.file_coverage.unread_files import unread_files
 from archlint.engine.registry.plugins import find_entry_points
 from archlint.engine.registry.selection import CORE
-from archlint.engine.request import Request, changes_cited_code, settings_finder
+from archlint.engine.request import Request, changes_code, settings_finder
 from archlint.engine.teams.paths import other_paths
 from archlint.files.discovery import is_manifest
 from archlint.files.live_manifests import is_live
@@ -63,7 +63,7 @@ def report_of_unrelated_change(request: Request) -> Report | None:
     # A full run sets broken manifests aside, unless it has no other. The smallest is the quickest to validate.
     by_size = sorted(own_manifests, key=lambda manifest: len(manifest.content))
     has_valid_manifest = any(_is_valid(manifest, request, revision) for manifest in by_size)
-    if not has_valid_manifest or changes_cited_code(revision, own_manifests, request):
+    if not has_valid_manifest or changes_code(revision, own_manifests, request):
         return None
     debug("no changed file is an input of this run, so no check runs")
     return Report((), (), Summary(), request.today, since=Since(revision.revision, has_same_systems=True))

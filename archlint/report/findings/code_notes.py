@@ -20,14 +20,16 @@ _NEW_WORK = {
     "retry": "a new retry ({place}). Declare its attempts",
     "write": "a new write to another service ({place}). Describe the call",
     "payment": "a new payment ({place}). Describe the call and its idempotency key",
-    "guard": "a write that a retry may duplicate ({place}), because archlint can't evaluate its guard. "
-    "Check that a second attempt skips it, declare its `idempotency`",
-    "retry-option": "a write that a retry may duplicate ({place}), because archlint can't evaluate its job's retry "
-    "option. Send a stable idempotency key unless the job runs only once, declare its `idempotency`",
-    "effect": "a retried write without a stable idempotency key ({place}). "
-    "Check that repeating it changes nothing, declare its `idempotency`",
 }
-_RISKIEST_WORK = ("payment", "retry", "guard", "retry-option", "effect")
+_RISKIEST_WORK = ("payment", "retry")
+_DOUBTS = {
+    "guard": "a retry may repeat the write at {place}, and archlint can't evaluate its guard. "
+    "Send a stable idempotency key. If a second attempt skips the write,",
+    "retry-option": "a retry may repeat the write at {place}, and archlint can't evaluate its job's retry option. "
+    "Send a stable idempotency key. If the job runs only once,",
+    "effect": "the write at {place} is retried without a stable idempotency key. "
+    "Send one. If repeating the write changes nothing,",
+}
 _CHANGE_TEMPLATES = {
     "changed": "Code changed: {place}, which implements {values}.{happening} "
     "Check that the manifest is still right ({declared_at}).",
@@ -55,6 +57,9 @@ _STALE_TEMPLATES = {
 
 
 def change_note_line(note: CodeNote) -> str:
+    if _is_doubt(note):
+        doubt = _filled(_DOUBTS[note.detail], note)
+        return f"Possible duplicate: {doubt} add the comment `archlint: ignore[CHG011] REASON` above it."
     if note.kind == "new-work":
         return f"Not in the manifest: {_filled(_NEW_WORK[note.detail], note)}, and list this line under `origins`."
     untried = " archlint couldn't finish testing the effect." if note.is_untried else ""
@@ -70,12 +75,12 @@ def change_note_lines(report: Report, *, lists_all: bool = True) -> list[str]:
 
 def cited_code_lines(report: Report) -> list[str]:
     notes = report.since.code_notes if report.since else ()
-    return [change_note_line(note) for note in notes if note.kind != "new-work"]
+    return [change_note_line(note) for note in notes if note.kind != "new-work" or _is_doubt(note)]
 
 
 def new_work_lines(report: Report, *, lists_all: bool) -> list[str]:
     """Return a line for each note on new work. Without `lists_all`, one line counts those beyond the first ten."""
-    notes = [note for note in report.code_notes if note.kind == "new-work"]
+    notes = [note for note in report.code_notes if note.kind == "new-work" and not _is_doubt(note)]
     if lists_all or len(notes) <= _NEW_WORK_SHOWN:
         return list(map(change_note_line, notes))
     notes.sort(key=lambda note: note.detail not in _RISKIEST_WORK)
@@ -110,6 +115,11 @@ def stale_origin_lines(audit: OriginAudit, *, lists_all: bool) -> Iterator[str]:
             f"Unverified origins: {unverified:,} of {audit.total:,} have neither a fingerprint nor a git history. "
             "Run `archlint check --fix` once in a full clone."
         )
+
+
+def _is_doubt(note: CodeNote) -> bool:
+    """Return whether the note is on a retried write that may be safe. These notes need no manifest."""
+    return note.kind == "new-work" and note.detail in _DOUBTS
 
 
 def _watched_line(watched: WatchedValue) -> str:

@@ -11,6 +11,10 @@ from archlint.knowledge.languages import is_source_code
 from archlint.source_code.retries.signs import has_sign, may_retry, may_write, stem_of
 from archlint.source_code.vocabulary import plain
 
+_DEFINED = re.compile(r"\b(?:def|class|func|function|export const|interface) +(?:self\.|\([^)\n]*\) *)?(\w+)")
+_ASSIGNED = re.compile(r"\bas +(\w+)|(\w+) *:?=(?!=)|(\w+)[?!]? *(?:\([^()]*\)[^;{}()\n]*\s*\{|[;:]\s*[A-Z]\w*|;)")
+"""An alias, a variable, a method without a keyword, or a typed field."""
+
 
 class FileNeighbours:
     def __init__(self, paths: Iterable[str], read: Callable[[str], str]) -> None:
@@ -31,6 +35,16 @@ class FileNeighbours:
             near.update(far for used in self.used_by(path) for far in self.used_by(used))
         return set(filter(self._may_write, near))
 
+    def names_leading_to_writes(self, path: str) -> set[str]:
+        """Return the plain names by which a file may call the neighbours that lead to its `writes_near`."""
+        writes = self.writes_near(path)
+        leading = (used for used in self.used_by(path) if not writes.isdisjoint({used, *self.used_by(used)}))
+        names: set[str] = set()
+        for used in leading:
+            names.add(_plain_name(import_name(used)))
+            names.update(map(_plain_name, _DEFINED.findall(self._read(used))))
+        return names
+
     def writes_behind(self, path: str) -> set[str]:
         """Return the files with a possible write that may implement this file's interface."""
         return set(filter(self._may_write, self._implementations(path)))
@@ -41,8 +55,7 @@ class FileNeighbours:
         return {other for other in writing if path in self.used_by(other)}
 
     def _find_used(self, path: str) -> frozenset[str]:
-        text = self._read(path)
-        words = set(re.findall(r"\w+", _plain_name(text)))
+        words = plain_words(self._read(path))
         if path.endswith(".go"):  # the files of a package need no import
             words.add(_plain_name(import_name(path)))
         used = [found for name in words.intersection(self._paths_by_name) for found in self._named(name, path, words)]
@@ -74,6 +87,16 @@ class FileNeighbours:
 def import_name(path: str) -> str:
     """Return the name under which other files use a file: `billing` for `billing.service.ts` or `billing/index.js`."""
     return posixpath.basename(posixpath.dirname(path)) if path.endswith(".go") else stem_of(path).partition(".")[0]
+
+
+def plain_words(code: str) -> set[str]:
+    return set(re.findall(r"\w+", _plain_name(code)))
+
+
+def declared_names(code: str) -> set[str]:
+    """Return the plain names that other code may use for what this code defines or assigns."""
+    assigned = map("".join, _ASSIGNED.findall(code))
+    return set(map(_plain_name, (*_DEFINED.findall(code), *assigned)))
 
 
 def _plain_name(text: str) -> str:

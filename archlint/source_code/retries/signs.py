@@ -53,6 +53,11 @@ def may_retry(text: str) -> bool:
     return has_sign("retry or job", text) or has_retry_loop(text)
 
 
+def may_set_retries(path: str, text: str) -> bool:
+    """Return whether a settings file may configure or start something that retries."""
+    return has_sign("worker settings", f"{path} {text}")
+
+
 def has_retry_loop(text: str) -> bool:
     return _ERROR_HANDLING.search(text) is not None and _LOOP.search(text) is not None
 

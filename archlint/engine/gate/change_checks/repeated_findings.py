@@ -28,7 +28,7 @@ def without_repeated_findings(report: Report, new_findings: NewFindings) -> Repo
     change = new_findings.change
     reporting = (finding for finding in report.findings if not _has_spread_since_suppressed(finding, new_findings))
     new = [replace(finding, suppressed=None) for finding in reporting if new_findings.is_new(finding)]
-    advice = _advice_among(new, report, change.context.request.block)
+    advice = advice_among(new, report, change.context.request.block)
     replaced = _repeated_weakenings(new, lambda finding: change.with_edits(finding).edits, advice)
     for kept, repeat in _repeated_lost_consumers(new, change.codes_of_changes):
         replaced[kept.fingerprint] = (*replaced.get(kept.fingerprint, ()), repeat)
@@ -42,7 +42,7 @@ def without_repeated_findings(report: Report, new_findings: NewFindings) -> Repo
     return replace(report, findings=tuple(_merge_lost_volumes(remaining, new, change.matching)))
 
 
-def _advice_among(findings: Sequence[ReportedFinding], report: Report, selectors: Sequence[str]) -> set[str]:
+def advice_among(findings: Sequence[ReportedFinding], report: Report, selectors: Sequence[str]) -> set[str]:
     """Return the fingerprints of the findings that the selectors of `--block` leave out."""
     if not selectors or not findings:
         return set()

@@ -2,53 +2,105 @@
 
 from __future__ import annotations
 
+import os
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.citations.citing import path_from_manifest
 from archlint.engine.findings.code_notes import CodeNote
+from archlint.engine.findings.needed_ignores import PLACEHOLDER
+from archlint.engine.gate.change_checks.repeated_findings import advice_among
 from archlint.engine.gate.change_checks.runs import ChangeCheckRun, run_change_checks
-from archlint.plugin import WARNING
+from archlint.engine.gate.suppression.diff import SuppressionDiff
+from archlint.engine.request import retried_writes_of
+from archlint.plugin import WARNING, Check
 from archlint.production.cited_code import UncitedPayment
 
 if TYPE_CHECKING:
     from archlint.citations.new_retries import LocatedWrite
     from archlint.engine.gate.code.edited import EditedCitedValue
-    from archlint.engine.gate.code.manifests import CitingManifest, CitingManifests
+    from archlint.engine.gate.code.manifests import CitingManifests
     from archlint.engine.gate.snapshots.values import FieldValue
     from archlint.production.parts import Origin
     from archlint.source_code.retries.detector import RetriedWrite
 
 _SAFEGUARDS = frozenset({"idempotency", "dedupe", "guard"})
+_MANIFEST_OF_RUN = "archlint.yaml"
+"""A manifest in the current folder would have the configuration of the run."""
+_NO_SYSTEM = "code"
 
 
-def report_retried_writes(
-    head: CitingManifest, manifests: CitingManifests, settled: Sequence[EditedCitedValue]
-) -> Iterator[ChangeCheckRun | CodeNote]:
-    """Yield a run for each new retried write, or a note if it is doubtful.
+class RetriedWriteReview:
+    """The change's new retried writes. `settled` edits of cited code are blocked, confirmed or declared."""
 
-    `settled` edits of cited code are blocked, confirmed or declared.
-    """
-    exclude = manifests.change.context.request.exclude
-    reported: set[tuple[str, int]] = set()
-    keys: list[str] = []
-    for located in manifests.code.new_retried_writes(head.locator, manifests.own_names, exclude):
-        write = located.write
-        is_settled = any(_is_about(value, located) for value in settled)
-        if write.place in reported or is_settled or _is_declared(located, manifests) or _is_drafted(located, manifests):
-            continue
-        reported.add(write.place)
-        path, line = write.place
-        if write.doubt:
-            yield CodeNote("new-work", manifests.shown(path), line + 1, detail=write.doubt)
-            continue
-        # An ignore comment names this key and shifts the lines, so it has none.
-        cited_path = path_from_manifest(path, head.locator)
-        name = "/".join(filter(None, (cited_path, write.function)))
-        keys.append(name)
-        key = f"{name}/{keys.count(name)}" if keys.count(name) > 1 else name
-        subject = _subject(located, f"{cited_path}:{line + 1}", manifests)
-        yield run_change_checks(manifests.change, (subject,), head.snapshot.name, head.snapshot.document.name, key)
+    def __init__(self, manifests: CitingManifests, settled: Sequence[EditedCitedValue]) -> None:
+        self._manifests = manifests
+        self._context = manifests.change.context
+        self._writes = [
+            located
+            for located in retried_writes_of(self._context.revision, self._context.sources, self._context.request)
+            if not any(_is_about(value, located) for value in settled)
+            and not _is_declared(located, manifests)
+            and not _is_drafted(located, manifests)
+        ]
+        self.lines = [self._line_of(located) for located in self._writes]
+
+    def results(self) -> Iterator[ChangeCheckRun | CodeNote]:
+        """Yield a run for each write, or a note if it is doubtful."""
+        keys: Counter[str] = Counter()
+        for located in self._writes:
+            write = located.write
+            file, line = self._line_of(located)
+            manifest, system = self._owner_of(file)
+            if write.doubt:
+                checks = self._checks_for(manifest)
+                if checks and not self._is_ignored(file, line, checks):
+                    yield CodeNote("new-work", file, line, detail=write.doubt)
+                continue
+            # An ignore comment names this key and shifts the lines, so it has none.
+            name = "/".join(filter(None, (write.place[0], write.function)))
+            keys[name] += 1
+            key = f"{name}/{keys[name]}" if keys[name] > 1 else name
+            citing = self._manifests.head.get(system)
+            citation = f"{path_from_manifest(write.place[0], citing.locator)}:{line}" if citing else ""
+            subject = _subject(located, citation, self._manifests)
+            yield run_change_checks(self._manifests.change, (subject,), system, manifest, key)
+
+    def _line_of(self, located: LocatedWrite) -> tuple[str, int]:
+        path, line = located.write.place
+        return self._manifests.shown(path), line + 1
+
+    def _owner_of(self, file: str) -> tuple[str, str]:
+        """Return the file and system name of the nearest manifest above a file, or else names for the run itself."""
+        head = self._manifests.change.head
+        above = [source for source in head.written if not source.is_other and _is_above(source.name, file)]
+        if not above:
+            return _MANIFEST_OF_RUN, _NO_SYSTEM
+        # Of the manifests in one folder, one that selects the check is enough.
+        nearest = max(above, key=lambda source: (len(_folder_of(source.name)), bool(self._checks_for(source.name))))
+        return nearest.name, head.system_snapshot_of(nearest).name or _NO_SYSTEM
+
+    def _checks_for(self, manifest: str) -> list[Check]:
+        checks = self._context.settings_of(manifest).checks
+        return [check for check in checks if check.subject == UncitedPayment.__name__]
+
+    def _is_ignored(self, file: str, line: int, checks: Sequence[Check]) -> bool:
+        """Return whether the change may and does add an ignore comment with a reason for one of the checks."""
+        if not self._context.request.allow_new_ignores:
+            return False
+        names = {name for check in checks for name in (check.code, check.name)}
+        ignores = self._manifests.change.analysis(SuppressionDiff).new_ignores(file)
+        on_line = (ignore for ignore in ignores if ignore.acts_on == line and not names.isdisjoint(ignore.names))
+        return any(ignore.reason not in ("", PLACEHOLDER) for ignore in on_line)
+
+
+def _folder_of(name: str) -> str:
+    return os.path.join(os.path.realpath(os.path.dirname(name)), "")
+
+
+def _is_above(manifest: str, file: str) -> bool:
+    return _folder_of(file).startswith(_folder_of(manifest))
 
 
 def _subject(located: LocatedWrite, citation: str, manifests: CitingManifests) -> UncitedPayment:
@@ -112,5 +164,5 @@ def _is_drafted(located: LocatedWrite, manifests: CitingManifests) -> bool:
         places = [(finding.file, finding.place), *((related.file, related.place) for related in finding.related)]
         is_on_write = any(name == file and place.line - 1 in located.statement.lines for name, place in places)
         if is_on_write and finding.severity >= WARNING and manifests.new_findings.is_new(finding):
-            return True
+            return not advice_among([finding], manifests.report, manifests.change.context.request.block)
     return False

@@ -1,4 +1,4 @@
-"""The steps that compare a change's code with the manifests that cite it."""
+"""The steps that compare a change's code with the manifests that cite it, and report its retried writes."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from archlint.engine.gate.code.origins import (
     report_unchecked_citations,
     wrong_new_origins,
 )
-from archlint.engine.gate.code.retried import report_retried_writes
+from archlint.engine.gate.code.retried import RetriedWriteReview
 from archlint.engine.gate.code.uncited import report_new_work
 from archlint.production.cited_code import ChangedCode, UncitedPayment
 from archlint.records import dataclass
@@ -77,19 +77,18 @@ def _results(manifests: CitingManifests) -> Iterator[_Result]:
     # 2. Try what each edit implies, unless the author has confirmed the code.
     on_edits = list(report_edits(edited, manifests))
     yield from on_edits
-    # 3. Check the new citations, and look for new work that has none.
-    settled = _settled_edits(edited, on_edits, manifests)
+    # 3. Report the new retried writes, which need no citation.
+    retried = RetriedWriteReview(manifests, _settled_edits(edited, on_edits, manifests))
+    yield from retried.results()
+    # 4. Check the new citations, and look for new work that has none.
     confirming = {value.confirmation for value in edited if value.confirmation}
     for head in manifests.head.values():
         if manifests.is_checked(ChangedCode, head.snapshot):
             yield from wrong_new_origins(head, manifests, confirming)
         if manifests.is_checked(UncitedPayment, head.snapshot):
-            retried = list(report_retried_writes(head, manifests, settled))
-            yield from retried
-            named = {(finding.file, finding.place.line) for finding in _findings_in(retried)}
-            named.update((note.file, note.line) for note in retried if isinstance(note, CodeNote))
-            yield from report_new_work(head, manifests, [item for items in affected.values() for item in items], named)
-    # 4. Name the citations that protect nothing, unless a step above has dealt with them.
+            touched = [item for items in affected.values() for item in items]
+            yield from report_new_work(head, manifests, touched, retried.lines)
+    # 5. Name the citations that protect nothing, unless a step above has dealt with them.
     yield from missing_code(manifests, {item.value.citation.place for items in affected.values() for item in items})
 
 
