@@ -17,6 +17,8 @@ from archlint.source_code.vocabulary import has_word
 _MAX_LINES = 50
 """Finding the function around a line takes a search, and a helper's file has few such lines."""
 _CONTAINER = re.compile(r"\s*(?:\w+ +){0,3}(?:class|module|namespace|trait) |\s*\{\s*$")
+_CONTINUATION = re.compile(r"\s*(?:\} *)?(?:rescue|ensure|except|catch|finally|else|elif|elsif)\b")
+_IMPORT = re.compile(r"(?:from|import|use|using) ")
 
 Edit = tuple[CodeFile, CodeFile]
 
@@ -51,7 +53,10 @@ def _files_on_routes(old: CodeFile, new: CodeFile, neighbours: FileNeighbours) -
 
 def _may_edit_route(old: CodeFile, new: CodeFile, neighbours: FileNeighbours) -> bool:
     """Return whether a file has a job, a retry or a write, or its edit is in code that may call a write."""
-    if any(has_sign(sign, new.text) for sign in ("retry or job", "payment provider", "certain key")):
+    if has_sign("payment provider", new.text) or has_sign("certain key", new.text):
+        return True
+    # Importing `shop.tasks` doesn't make a file a job.
+    if has_sign("retry or job", "\n".join(line for line in new.lines if not _IMPORT.match(line))):
         return True
     names = neighbours.names_leading_to_writes(new.path)
     return _edits_caller(old, new, names) or _edits_caller(new, old, names)
@@ -73,14 +78,17 @@ def _edits_caller(file: CodeFile, other: CodeFile, names: set[str]) -> bool:
 
 def _definitions_in(file: CodeFile) -> list[str]:
     """Return the code of each function with its decorators, and of each statement outside a function."""
-    definitions = []
+    definitions: list[str] = []
     line = 0
     while line < len(file.lines):
-        end = line + 1
-        if file.signatures[line]:
-            # A class is split into its members.
-            end = end if _CONTAINER.match(file.lines[line]) else file.block(line).stop
-            definitions.append("\n".join(filter(str.strip, file.lines[line:end])))
+        # A class is split into its members.
+        is_one_line = not file.signatures[line] or _CONTAINER.match(file.lines[line])
+        end = line + 1 if is_one_line else file.block(line).stop
+        code = "\n".join(filter(str.strip, file.lines[line:end]))
+        if definitions and _CONTINUATION.match(code):
+            definitions[-1] += f"\n{code}"
+        elif code:
+            definitions.append(code)
         line = end
     return definitions
 

@@ -36,12 +36,8 @@ def blocks(archlint, *options: str) -> list[dict]:
     return found
 
 
-def cite_language_of(files: dict[str, str]) -> None:
-    """Commit a manifest that cites a line in the files' language."""
-    suffix = next(Path(path).suffix for path in files if re.search(r"\.(py|m?[jt]s|go|java|cs|php|rb|rake)$", path))
-    manifest = "archlint: 1\nsystem: {name: shop}\nservices:\n"
-    manifest += f"  web: {{timeout: 30s, origins: {{timeout: 'read limits{suffix}:1'}}}}\n"
-    commit({f"limits{suffix}": "TIMEOUT = 30\n", "archlint.yaml": manifest})
+def start_without_citations() -> None:
+    commit({"archlint.yaml": "archlint: 1\nsystem: {name: shop}\nservices:\n  web: {timeout: 30s}\n"})
 
 
 @pytest.mark.parametrize(
@@ -142,7 +138,7 @@ def test_a_citation_that_does_not_describe_the_risk_leaves_the_block(archlint, c
 @pytest.mark.parametrize("language", ["python", "js", "ts", "go", "java", "cs", "php", "ruby"])
 def test_the_printed_line_ends_a_block(archlint, language):
     program = next(found for found in PROGRAMS if found["duplicates"] and found["id"].startswith(f"{language}-"))
-    cite_language_of(program["files"])
+    start_without_citations()
     write(program["files"])
     text = archlint("check", "--new-since", "HEAD", "--allow-new-ignores", "--format", "full").out
     file, line, comment = re.search(r"above (\S+):(\d+): `([^`]+)`", " ".join(text.split())).groups()
@@ -169,7 +165,7 @@ def test_a_client_file_completes_a_risk_even_if_it_already_named_the_provider(ar
         "export const onBehalfOf = (id) => ({ stripeAccount: id });\n"
     )
     files = {"src/client.ts": f"{first_line}\n", "src/payouts.ts": payouts}
-    cite_language_of(files)
+    start_without_citations()
     commit(files)
     write({"src/client.ts": client})
     assert len(blocks(archlint)) == 1
@@ -180,7 +176,7 @@ def test_a_client_file_completes_a_risk_even_if_it_already_named_the_provider(ar
 def test_the_shortcuts_miss_no_file_that_completes_a_risk(archlint, program):
     """Add each file last. The gate must block if the risk is only there with that file."""
     files = program["files"]
-    cite_language_of(files)
+    start_without_citations()
     write(files)
     assert bool(blocks(archlint)) == program["duplicates"]
     for last in files if program["duplicates"] and len(files) > 1 else ():
@@ -234,7 +230,7 @@ def test_a_new_doubt_needs_a_review_and_never_blocks(archlint, base, head, block
 
 def test_a_new_place_that_enqueues_a_job_with_retries_blocks(archlint):
     files = {"app/jobs/pay_job.rb": SIDEKIQ.format(""), "app/sale.rb": ENQUEUE.format("Sale", ".set(retry: false)")}
-    cite_language_of(files)
+    start_without_citations()
     write(files)
     assert blocks(archlint) == []
     commit({})
@@ -258,7 +254,7 @@ def test_a_new_place_that_enqueues_a_job_with_retries_blocks(archlint):
     ],
 )
 def test_the_fix_has_the_key_lifetime_if_the_retries_outlast_it(archlint, path, code, outlasts):
-    cite_language_of({path: code})
+    start_without_citations()
     write({path: code})
     (finding,) = blocks(archlint)
     assert bool(re.search(r"\b(?:24h|1d)\b", finding["remedy"])) == outlasts

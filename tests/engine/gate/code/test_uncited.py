@@ -40,10 +40,10 @@ def test_added_files(archlint, files, expected):
     assert outcome(archlint) == expected
 
 
-def test_a_manifest_that_cites_no_code_gets_neither_check(archlint):
+def test_a_manifest_that_cites_no_code_only_gets_the_retried_write(archlint):
     start(manifest=re.sub(r"read pay.py:\d+", "estimated", MANIFEST))
     write({"fees.py": FEES, "pay.py": ""})
-    assert outcome(archlint) == set()
+    assert outcome(archlint) == {BLOCKED}
 
 
 def test_citing_the_payment_clears_the_job_and_the_block(archlint):
@@ -76,10 +76,8 @@ def test_excluded_files_and_other_manifests_own_their_work(archlint):
     assert outcome(archlint) == set()
 
 
-@pytest.mark.parametrize(
-    ("externals", "blocking"), [("", "CHG011"), ("externals: {stripe: {duplicates: harmful}}\n", "PRM072")]
-)
-def test_a_payment_that_the_importer_reads_is_blocked_once(archlint, externals, blocking):
+@pytest.mark.parametrize("externals", ["", "externals: {stripe: {duplicates: harmful}}\n"])
+def test_a_payment_that_the_importer_reads_is_blocked_once(archlint, externals):
     manifest = "archlint: 1\nfrom: auto\nsystem: {name: shop}\n"
     manifest += "services: {worker: {timeout: 30s, origins: {timeout: 'read app.py:3'}}}\n"
     app = "from celery import Celery\napp = Celery('shop')\nTIMEOUT = 30\n"
@@ -91,4 +89,4 @@ def test_a_payment_that_the_importer_reads_is_blocked_once(archlint, externals, 
     commit({**files, "app.py": app, "archlint.yaml": manifest})
     write({"app.py": app + FEES, "archlint.yaml": manifest + externals})
     findings = [finding for finding in report_of(archlint)["findings"] if not finding["suppressed"]]
-    assert [finding["code"] for finding in findings if finding["severity"] != "info"] == [blocking]
+    assert [finding["code"] for finding in findings if finding["severity"] != "info"] == ["PRM072"]
