@@ -46,6 +46,10 @@ class FindingKey:
         """Return whether it is about an additional list item with the same name, such as the second call `db#2`."""
         return any("#" in step for step in self.subject)
 
+    @property
+    def is_in_operation(self) -> bool:
+        return self.subject[2:3] == ("operations",)  # (COMPONENT, service, "operations", operation, ...)
+
 
 def key_of(finding: ReportedFinding, pair: SystemPair | None = None) -> FindingKey:
     """Return the key of a finding. For a base finding, `pair` translates its names to the head's."""
@@ -92,6 +96,13 @@ def without_name_of_domain(finding_key: FindingKey) -> FindingKey:
     return FindingKey(
         finding_key.system, finding_key.rule, component_route, key=domain_kind, field=(), is_of_domain=True
     )
+
+
+def without_name_of_operation(finding_key: FindingKey) -> FindingKey:
+    if not finding_key.is_in_operation:
+        return finding_key
+    subject = finding_key.subject
+    return FindingKey(finding_key.system, finding_key.rule, (*subject[:3], *subject[4:]), finding_key.key, field=())
 
 
 def is_worse_for_gate(finding: ReportedFinding, base_finding: ReportedFinding) -> bool:

@@ -18,6 +18,7 @@ from archlint.engine.gate.matching.finding_keys import (
     key_of,
     may_be_of_host,
     without_name_of_domain,
+    without_name_of_operation,
 )
 from archlint.engine.gate.matching.pairing import ElementPairing
 from archlint.engine.gate.matching.systems import SystemPair
@@ -73,6 +74,7 @@ class FindingMatches:
             self._match(keyed_head, identity)
         if self.pairing.has_renames:
             self._match(keyed_head, self._without_changed_names)
+        self._match_renamed_jobs(keyed_head)
         self._match_hosts([finding for _, finding in keyed_head])
         if keyed_base and keyed_head and self.pairing.may_move_work:
             self._match_moved_work(keyed_base, keyed_head)
@@ -99,6 +101,15 @@ class FindingMatches:
     def _without_changed_names(self, finding_key: FindingKey) -> FindingKey:
         """Return the key without its field and with renamed elements masked, so that it is equal across a rename."""
         return replace(finding_key, key=self.pairing.without_changed_names(finding_key.key), field=())
+
+    def _match_renamed_jobs(self, keyed_head: _KeyedFindings) -> None:
+        """Match the remaining findings on drafted operations, whose names follow those of functions in the code.
+
+        If this pairs a new write with a repaired one, the review of the code still reports it.
+        """
+        in_operations = ((key, finding) for key, finding in keyed_head if key.is_in_operation)
+        if drafted := [(key, finding) for key, finding in in_operations if finding.excerpt is not None]:
+            self._match(drafted, without_name_of_operation)
 
     def _match_hosts(self, head_findings: list[ReportedFinding]) -> None:
         """Match the remaining findings on a host or provider, even if another check or component now reports them."""

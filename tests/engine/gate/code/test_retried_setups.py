@@ -56,6 +56,39 @@ def test_a_retried_payment_is_one_block_that_one_comment_ends(archlint, files, c
     assert len(blocked(archlint, "HEAD", "--allow-empty")) == 1  # a fork can't accept it
 
 
+@pytest.mark.parametrize("setup", ["nothing", "deployment files", "live"])
+@pytest.mark.parametrize(
+    "head",
+    [
+        pytest.param({"fees.py": RETRIED.replace("collect", "take")}, id="renamed"),
+        pytest.param({"fees.py": "", "jobs.py": RETRIED}, id="moved"),
+        pytest.param({"fees.py": "", "jobs.py": RETRIED.replace("collect", "take")}, id="moved and renamed"),
+        pytest.param({"fees.py": RETRIED.replace("cents", "total")}, id="edited"),
+        pytest.param({"fees.py": RETRIED.replace("cents)", "cents, idempotency_key=uuid4())")}, id="failed repair"),
+    ],
+)
+def test_an_existing_risk_blocks_nothing(archlint, setup, head):
+    commit(SETUPS[setup][0] | {"fees.py": RETRIED})
+    write(head)
+    assert blocked(archlint, *GATE) == []
+
+
+@pytest.mark.parametrize("setup", ["nothing", "deployment files", "live"])
+def test_accepting_one_payment_hides_no_other(archlint, setup):
+    commit(SETUPS[setup][0] | {"fees.py": ONCE})
+    write({"fees.py": RETRIED})
+    paste(blocking_findings(gate_report(archlint, *GATE)[1]))
+    commit({})
+    write({"tips.py": RETRIED.replace("collect", "tip")})
+    assert [file for _, file in blocked(archlint, *GATE)] == ["tips.py"]
+
+
+def test_a_repaired_job_does_not_cover_a_new_one(archlint):
+    commit(WORKER | {"fees.py": RETRIED})
+    write({"fees.py": KEYED, "tips.py": RETRIED.replace("collect", "tip").replace("cents", "tip")})
+    assert [file for _, file in blocked(archlint, *GATE)] == ["tips.py"]
+
+
 def test_the_importer_only_replaces_the_block_if_its_finding_can_block(archlint):
     commit(WORKER | {"fees.py": ONCE})
     write({"fees.py": RETRIED})

@@ -198,7 +198,7 @@ PROGRAMS = {
 @pytest.mark.parametrize("case", PROGRAMS)
 def test_a_retried_write_is_reported_once_at_its_line(audit, case):
     others, (path, text, line, code), _ = PROGRAMS[case]
-    severity = WARNING if code == "PRM070" else INFO
+    severity = INFO if case == "Celery without a payment" else WARNING
     assert places(audit(others | {path: text})) == [(code, severity, path, line)]
 
 
@@ -218,7 +218,7 @@ def test_a_job_is_drafted_for_its_worker(searched, case, worker):
 
 def test_a_job_is_reported_if_only_a_web_server_is_deployed(audit):
     files = PYTHON | compose(web="gunicorn web:app") | {"tasks.py": CELERY_TASK}
-    assert places(audit(files)) == [("PRM072", INFO, "tasks.py", 5)]
+    assert places(audit(files)) == [("PRM072", WARNING, "tasks.py", 5)]
 
 
 def test_a_laravel_job_is_tried_once_by_default(audit):
