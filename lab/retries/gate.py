@@ -16,7 +16,7 @@ from lab.retries.programs import Program, write_files
 from lab.servers import program
 from lab.verdicts import Verdict, of_caution
 
-# Only a manifest that cites code gets a review of other new writes. The manifests cite the file in their programs' language.
+# New work only needs a review if the manifest cites code. Each cites the file in its programs' language.
 _CITED_CODE = {
     "stock.py": "import requests\n\n\ndef count(url):\n    return requests.get(url, timeout=5)\n",
     "stock.js": 'const axios = require("axios");\n\nexports.count = (url) => axios.get(url, { timeout: 5000 });\n',
