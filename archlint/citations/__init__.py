@@ -13,6 +13,7 @@ Code is only read. Cited lines can hold secrets, so nothing here runs, caches or
 - `change.py` has all that one change does to cited code, `new_work.py` what it adds, and `audit.py` what is stale.
   `job_files.py` and `work_context.py` tell new work from helpers and log records.
 - `new_retries.py` finds the writes that a change lets a retry duplicate, if `retry_focus.py` sees a sign of one.
-  That needs no citation: `retry_search.py` chooses its files, and `applications.py` splits them.
+  That needs no citation: `retry_search.py` chooses its files, `applications.py` splits them, and `text_callers.py`
+  tells an edit near a write from one on its route.
 - `described.py` chooses the files for new work, and `pairing.py` tells added code from moved code.
 """

@@ -9,15 +9,14 @@ from itertools import islice
 from archlint.citations.snapshots import Snapshot
 from archlint.citations.source_files import CodeFile
 from archlint.citations.spans import definition_around
+from archlint.citations.text_callers import edits_caller, entry_names, writing_names
 from archlint.knowledge.languages import is_source_code
-from archlint.source_code.retries.neighbours import FileNeighbours, declared_names, plain_words
-from archlint.source_code.retries.signs import has_retry_loop, has_sign, may_set_retries, may_write
+from archlint.source_code.retries.neighbours import FileNeighbours
+from archlint.source_code.retries.signs import has_retry_loop, has_sign, may_retry, may_set_retries, may_write
 from archlint.source_code.vocabulary import has_word
 
 _MAX_LINES = 50
 """Finding the function around a line takes a search, and a helper's file has few such lines."""
-_CONTAINER = re.compile(r"\s*(?:\w+ +){0,3}(?:class|module|namespace|trait) |\s*\{\s*$")
-_CONTINUATION = re.compile(r"\s*(?:\} *)?(?:rescue|ensure|except|catch|finally|else|elif|elsif)\b")
 _IMPORT = re.compile(r"(?:from|import|use|using) ")
 
 Edit = tuple[CodeFile, CodeFile]
@@ -34,15 +33,15 @@ def retry_focus(edits: Sequence[Edit], paths: Sequence[str], after: Snapshot) ->
     neighbours = FileNeighbours(paths, lambda path: after(path).text)
     focus: set[str] = set()
     for old, new in edits:
-        files = _files_on_routes(old, new, neighbours) if new.language.is_source else set()
+        files = _files_on_routes(old, new, neighbours, after) if new.language.is_source else set()
         if files and _code_of(old) != _code_of(new):
             focus |= files
     return focus
 
 
-def _files_on_routes(old: CodeFile, new: CodeFile, neighbours: FileNeighbours) -> set[str]:
+def _files_on_routes(old: CodeFile, new: CodeFile, neighbours: FileNeighbours, after: Snapshot) -> set[str]:
     """Return the files of which a retried write passes through one, if an edit of this file adds it."""
-    is_on_route = neighbours.writes_near(new.path) and _may_edit_route(old, new, neighbours)
+    is_on_route = neighbours.writes_near(new.path) and _may_edit_route(old, new, neighbours, after)
     files = {new.path} if is_on_route else set()
     # No route passes through an interface, or a file that only creates the provider's client. But it may need them.
     files |= neighbours.writes_behind(new.path)
@@ -51,46 +50,19 @@ def _files_on_routes(old: CodeFile, new: CodeFile, neighbours: FileNeighbours) -
     return files
 
 
-def _may_edit_route(old: CodeFile, new: CodeFile, neighbours: FileNeighbours) -> bool:
+def _may_edit_route(old: CodeFile, new: CodeFile, neighbours: FileNeighbours, after: Snapshot) -> bool:
     """Return whether a file has a job, a retry or a write, or its edit is in code that may call a write."""
     if has_sign("payment provider", new.text) or has_sign("certain key", new.text):
         return True
     # Importing `shop.tasks` doesn't make a file a job.
     if has_sign("retry or job", "\n".join(line for line in new.lines if not _IMPORT.match(line))):
         return True
-    names = neighbours.names_leading_to_writes(new.path)
-    return _edits_caller(old, new, names) or _edits_caller(new, old, names)
-
-
-def _edits_caller(file: CodeFile, other: CodeFile, names: set[str]) -> bool:
-    """Return whether `other` lacks a definition of `file` that may lead to these names, or that such a one uses."""
-    names = set(names)
-    waiting = _definitions_in(file)
-    callers: list[str] = []
-    while found := [code for code in waiting if not names.isdisjoint(plain_words(code))]:
-        callers += found
-        waiting = [code for code in waiting if code not in found]
-        names.update(*map(declared_names, found))
-    used = set().union(*map(plain_words, callers))
-    helpers = [code for code in waiting if not used.isdisjoint(declared_names(code))]
-    return not set(_definitions_in(other)).issuperset((*callers, *helpers))
-
-
-def _definitions_in(file: CodeFile) -> list[str]:
-    """Return the code of each function with its decorators, and of each statement outside a function."""
-    definitions: list[str] = []
-    line = 0
-    while line < len(file.lines):
-        # A class is split into its members.
-        is_one_line = not file.signatures[line] or _CONTAINER.match(file.lines[line])
-        end = line + 1 if is_one_line else file.block(line).stop
-        code = "\n".join(filter(str.strip, file.lines[line:end]))
-        if definitions and _CONTINUATION.match(code):
-            definitions[-1] += f"\n{code}"
-        elif code:
-            definitions.append(code)
-        line = end
-    return definitions
+    writes = neighbours.writes_near(new.path)
+    names = {name for path in writes for name in entry_names(after(path), writing_names(after(path)))}
+    between = (path for path in neighbours.used_by(new.path) if not writes.isdisjoint(neighbours.used_by(path)))
+    if may_retry(new.text):  # only a retry reaches a write through another file
+        names = names.union(*(entry_names(after(path), names) for path in between))
+    return edits_caller(old, new, names) or edits_caller(new, old, names)
 
 
 def _code_of(file: CodeFile) -> list[tuple[int, str]]:

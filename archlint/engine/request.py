@@ -12,7 +12,9 @@ from archlint.engine.findings.other_systems import NO_OTHERS, OtherSystems
 from archlint.engine.registry.selection import ALL, Layer, split_selectors, validate_selectors
 from archlint.engine.running.time_limit import CHECK_TIMEOUT
 from archlint.files.discovery import STANDARD_INPUT, Source, is_manifest, may_cite_code, searched_paths
+from archlint.files.errors import UsageError
 from archlint.files.tree import DISK, Tree
+from archlint.manifest.text.decoding import decode_text
 from archlint.records import dataclass, field, replace
 
 if TYPE_CHECKING:
@@ -28,6 +30,7 @@ if TYPE_CHECKING:
     from archlint.notes import Note
 
 
+_MAX_SETTINGS_BYTES = 1024 * 1024
 STAND_IN_MANIFEST = b"archlint: 1\nfrom: auto\n"
 """The live manifest that a run with `--from` uses. It declares nothing, and is in no file."""
 
@@ -189,17 +192,25 @@ def retried_writes_of(revision: Difference, manifests: Sequence[Source], request
 
 def _may_change_retries(path: str, revision: Difference) -> bool:
     """Return whether a changed file is source code or may hold a worker's retries. This imports very little."""
+    name = os.path.basename(path)
+    if is_manifest(name) or name.endswith(".md"):
+        return False  # the hook's most frequent edits don't even load the table of languages
     from archlint.knowledge.languages import is_source_code, may_configure_worker
 
-    name = os.path.basename(path)
-    if is_manifest(name) or not may_configure_worker(name):
+    if not may_configure_worker(name):
         return is_source_code(name)
-    from archlint.citations.snapshots import files_of, path_from_root
+    return any(_may_set_retries(path, tree) for tree in (revision.tree, revision.now))
+
+
+def _may_set_retries(path: str, tree: Tree) -> bool:
     from archlint.source_code.retries.signs import may_set_retries
 
-    root, before, after = files_of(revision)
-    path = path_from_root(path, root)
-    return any(may_set_retries(path, files(path).text) for files in (before, after))
+    if tree.is_link(path) or not tree.is_file(path):
+        return tree.is_link(path)  # only the search follows links, because they may leave the repository
+    try:
+        return may_set_retries(path, decode_text(tree.content(path, _MAX_SETTINGS_BYTES))[0])
+    except OSError, UsageError:
+        return True
 
 
 def changes_cited_code(revision: Difference, manifests: Sequence[Source], request: Request) -> bool:

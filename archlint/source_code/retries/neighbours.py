@@ -11,10 +11,6 @@ from archlint.knowledge.languages import is_source_code
 from archlint.source_code.retries.signs import has_sign, may_retry, may_write, stem_of
 from archlint.source_code.vocabulary import plain
 
-_DEFINED = re.compile(r"\b(?:def|class|func|function|export const|interface) +(?:self\.|\([^)\n]*\) *)?(\w+)")
-_ASSIGNED = re.compile(r"\bas +(\w+)|(\w+) *:?=(?!=)|(\w+)[?!]? *(?:\([^()]*\)[^;{}()\n]*\s*\{|[;:]\s*[A-Z]\w*|;)")
-"""An alias, a variable, a method without a keyword, or a typed field."""
-
 
 class FileNeighbours:
     def __init__(self, paths: Iterable[str], read: Callable[[str], str]) -> None:
@@ -34,16 +30,6 @@ class FileNeighbours:
         if may_retry(self._read(path)):
             near.update(far for used in self.used_by(path) for far in self.used_by(used))
         return set(filter(self._may_write, near))
-
-    def names_leading_to_writes(self, path: str) -> set[str]:
-        """Return the plain names by which a file may call the neighbours that lead to its `writes_near`."""
-        writes = self.writes_near(path)
-        leading = (used for used in self.used_by(path) if not writes.isdisjoint({used, *self.used_by(used)}))
-        names: set[str] = set()
-        for used in leading:
-            names.add(_plain_name(import_name(used)))
-            names.update(map(_plain_name, _DEFINED.findall(self._read(used))))
-        return names
 
     def writes_behind(self, path: str) -> set[str]:
         """Return the files with a possible write that may implement this file's interface."""
@@ -91,12 +77,6 @@ def import_name(path: str) -> str:
 
 def plain_words(code: str) -> set[str]:
     return set(re.findall(r"\w+", _plain_name(code)))
-
-
-def declared_names(code: str) -> set[str]:
-    """Return the plain names that other code may use for what this code defines or assigns."""
-    assigned = map("".join, _ASSIGNED.findall(code))
-    return set(map(_plain_name, (*_DEFINED.findall(code), *assigned)))
 
 
 def _plain_name(text: str) -> str:

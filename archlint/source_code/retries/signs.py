@@ -44,8 +44,12 @@ def _encoded_parts(kind: str) -> list[bytes]:
 
 def may_write(text: str) -> bool:
     """Return whether a file may make a payment, or send an idempotency key."""
-    may_pay = has_sign("payment provider", text) and _payment_call().search(_squeezed(text)) is not None
+    may_pay = has_sign("payment provider", text) and has_payment_call(text)
     return (may_pay or has_sign("certain key", text)) and not _GENERATED.search(text, 0, _HEADER_LENGTH)
+
+
+def has_payment_call(text: str) -> bool:
+    return _payment_call().search(_squeezed(text)) is not None
 
 
 def may_retry(text: str) -> bool:

@@ -214,6 +214,15 @@ def test_a_handler_between_the_job_and_the_payment_counts(archlint):
     assert blocked(archlint, *GATE) == [("CHG011", "cards.rb")]
 
 
+def test_a_call_between_the_job_and_a_model_that_pays_counts(archlint):
+    card = f"class Card\n  def debit(cents)\n    {TRANSFER}\n  end\n\n  def self.settle(cents)\n    new.debit(cents)\n"
+    billing = "class Billing\n  def self.close(cents)\n    Card.count\n  end\nend\n"
+    commit({"pay_job.rb": SIDEKIQ.format("Billing.close(cents)"), "billing.rb": billing})
+    commit({"card.rb": f"{card}  end\nend\n"})
+    edit("billing.rb", "Card.count", "Card.settle(cents)")
+    assert blocked(archlint, *GATE) == [("CHG011", "card.rb")]
+
+
 def test_moving_an_application_blocks_nothing(archlint):
     commit(below("pay", {"requirements.txt": "", "fees.py": RETRIED}) | below("mail", {"setup.py": "", "app.py": "a"}))
     Path("pay").rename("billing")

@@ -1,0 +1,78 @@
+"""Tells from text alone which functions of a file may lead to a write. Names are lower case, without underscores."""
+
+from __future__ import annotations
+
+import re
+from functools import lru_cache
+
+from archlint.citations.source_files import CodeFile
+from archlint.source_code.retries.neighbours import import_name, plain_words
+from archlint.source_code.retries.signs import has_payment_call, has_sign
+from archlint.source_code.vocabulary import is_named
+
+_CONTAINER = re.compile(r"\s*(?:\w+ +){0,3}(?:class|module|namespace|trait) |\s*\{\s*$")
+_CONTINUATION = re.compile(r"\s*(?:\} *)?(?:rescue|ensure|except|catch|finally|else|elif|elsif)\b")
+_FUNCTION = re.compile(r"\b(?:def|func|function) +(?:self\.|\([^)\n]*\) *)?(\w+)")
+_OTHER_NAME = re.compile(r"\b(?:as|import) +(\w+)|\b(\w++)[?!]? *+(?:[=:;(])")
+"""An alias, a variable, a field or a method without a keyword."""
+_RUBY_NAME = re.compile(r"\A\s*+(?:(\w+) =|(?:scope|alias|alias_method|delegate) :?(\w+))")
+_REMEMBERED_FILES = 256
+
+
+def writing_names(file: CodeFile) -> set[str]:
+    """Return the names of a file's definitions that may pay or send an idempotency key."""
+    writing = (code for code in _definitions_in(file) if has_payment_call(code) or has_sign("certain key", code))
+    return {name for code in writing for name in _declared_names(code, file)}
+
+
+def entry_names(file: CodeFile, targets: set[str]) -> set[str]:
+    """Return the names by which other files may reach the targets through this one."""
+    names = targets.union(*(_declared_names(code, file) for code in _callers_in(file, targets)))
+    # Ruby has no imports that rename a function, and a model's name is everywhere. But it runs some methods by class.
+    is_run_by_class = any(name == "perform" or is_named("service object", name) for name in names)
+    return names | plain_words(import_name(file.path)) if file.language.name != "ruby" or is_run_by_class else names
+
+
+def edits_caller(file: CodeFile, other: CodeFile, targets: set[str]) -> bool:
+    """Return whether `other` lacks a definition of `file` that may lead to the targets, or that such a one uses."""
+    callers = _callers_in(file, targets)
+    used = set().union(*map(plain_words, callers))
+    helpers = (code for code in _definitions_in(file) if not used.isdisjoint(_declared_names(code, file)))
+    return not set(_definitions_in(other)).issuperset((*callers, *helpers))
+
+
+def _callers_in(file: CodeFile, targets: set[str]) -> list[str]:
+    names = set(targets)
+    waiting = {code: plain_words(code) for code in _definitions_in(file)}
+    callers: list[str] = []
+    while found := [code for code, words in waiting.items() if not names.isdisjoint(words)]:
+        callers += found
+        for code in found:
+            del waiting[code]
+            names |= _declared_names(code, file)
+    return callers
+
+
+def _declared_names(code: str, file: CodeFile) -> set[str]:
+    """Return the names that other code may use for a definition."""
+    other = _RUBY_NAME if file.language.name == "ruby" else _OTHER_NAME
+    names = _FUNCTION.findall(code) or map("".join, other.findall(code))
+    return plain_words(" ".join(names))
+
+
+@lru_cache(_REMEMBERED_FILES)
+def _definitions_in(file: CodeFile) -> list[str]:
+    """Return the code of each function with its decorators, and of each statement outside a function."""
+    definitions: list[str] = []
+    line = 0
+    while line < len(file.lines):
+        # A class is split into its members.
+        is_one_line = not file.signatures[line] or _CONTAINER.match(file.lines[line])
+        end = line + 1 if is_one_line else file.block(line).stop
+        code = "\n".join(filter(str.strip, file.lines[line:end]))
+        if definitions and _CONTINUATION.match(code):
+            definitions[-1] += f"\n{code}"
+        elif code:
+            definitions.append(code)
+        line = end
+    return definitions
