@@ -56,7 +56,7 @@ from archlint.engine.registry.documentation import SECTIONS, page_of
 from archlint.engine.registry.registry import Registry
 from archlint.engine.registry.selection import ALL, Layer, selected
 from archlint.engine.session import Request, check_side, check_sources
-from archlint.files.discovery import Source, may_cite_code
+from archlint.files.discovery import Source
 from archlint.files.overlay import File, Folder, Node, Overlay
 from archlint.files.tree import DISK, Tree
 from archlint.plugin import Check
@@ -201,7 +201,7 @@ def lint(
     manifest = f"{_FOLDER}/archlint.yaml"
     old_source = Source(source.name, before.content(manifest)) if before.is_file(manifest) else source
     base = (replace(request, tree=before, before=None, allow_empty=True), [old_source])
-    changed = _changed_files(before, tree) if may_cite_code(source) else ()
+    changed = _changed_files(before, tree)
     difference = _InMemoryDifference(before, tree, changed=changed)
     context = GateContext(difference, request, [source], settings_of)
     return compare(context, base, partial(check_side, settings_of, registry)).report

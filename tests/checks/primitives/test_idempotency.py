@@ -43,6 +43,23 @@ def job_that_pays(harm):
     return consumer("", topic=STATED, broker="mode: job-queues", service=f"operations: {operation}")
 
 
+JOB_THAT_POSTS = """archlint: 1
+system: {name: shop}
+from: auto
+--- # compose.yaml
+services: {worker: {build: ., restart: always, command: celery -A tasks worker}}
+--- # requirements.txt
+celery
+requests
+--- # tasks.py
+import uuid
+import requests
+@app.task(autoretry_for=(Exception,))
+def ship(order):
+    requests.post("https://api.parcels.example/labels", headers={"Idempotency-Key": str(uuid.uuid4())})
+"""
+
+
 def findings(text, code):
     report = lint(text, select=(code,))
     assert not report.faults
@@ -84,13 +101,13 @@ ROWS = {
         ("info", consumer(f"{{to: stripe, {NO_KEY}}}", "dedupe: none, duplicates: harmless", STATED)),
         ("info", consumer("{to: index, access: write}", "dedupe: none", STATED)),
         ("info", consumer("{to: db, access: write}", "commit: before-work")),
-        ("info", job_that_pays("")),
+        ("info", JOB_THAT_POSTS),
         ("warning", consumer("{to: mail, access: write}", system="domain: payments")),
         ("info", consumer("{to: mail, access: write}", "dedupe: none", STATED)),
         ("info", consumer("", topic=STATED, service="publishes: [bus/dead]")),
         ("warning", consumer("{to: db, access: read}", "dedupe: none", STATED)),
         ("warning", consumer(f"{{to: stripe, {NO_KEY}}}", "dedupe: none")),
-        ("warning", job_that_pays("duplicates: harmful")),
+        ("warning", job_that_pays("")),
         ("warning", consumer(AFTER_A_KEY, topic=STATED)),
         ("warning", consumer(f"{{to: bank, {NO_KEY}}}", SAVED_IDS, STATED)),
         ("warning", consumer("{to: stripe, access: write}", SAVED_IDS, STATED)),

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import os
+import posixpath
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.citations.citing import path_from_manifest
 from archlint.engine.findings.code_notes import CodeNote
 from archlint.engine.findings.needed_ignores import PLACEHOLDER
 from archlint.engine.gate.change_checks.repeated_findings import advice_among
@@ -59,11 +59,11 @@ class RetriedWriteReview:
                     yield CodeNote("new-work", file, line, detail=write.doubt)
                 continue
             # An ignore comment names this key and shifts the lines, so it has none.
-            name = "/".join(filter(None, (write.place[0], write.function)))
+            path = write.place[0].removeprefix(f"{posixpath.dirname(self._manifests.code.path_of(manifest))}/")
+            name = "/".join(filter(None, (path, write.function)))
             keys[name] += 1
             key = f"{name}/{keys[name]}" if keys[name] > 1 else name
-            citing = self._manifests.head.get(system)
-            citation = f"{path_from_manifest(write.place[0], citing.locator)}:{line}" if citing else ""
+            citation = f"{path}:{line}" if system in self._manifests.head else ""
             subject = _subject(located, citation, self._manifests)
             yield run_change_checks(self._manifests.change, (subject,), system, manifest, key)
 
