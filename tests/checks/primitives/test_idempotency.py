@@ -38,8 +38,8 @@ def consumer(calls, consume="", topic="", broker="technology: kafka", service="t
     )
 
 
-def job_that_pays(harm):
-    operation = f"{{Bill: {{calls: [{{to: stripe, access: write, {harm}}}]}}}}"
+def job_that_pays():
+    operation = "{Bill: {calls: [{to: stripe, access: write}]}}"
     return consumer("", topic=STATED, broker="mode: job-queues", service=f"operations: {operation}")
 
 
@@ -107,7 +107,7 @@ ROWS = {
         ("info", consumer("", topic=STATED, service="publishes: [bus/dead]")),
         ("warning", consumer("{to: db, access: read}", "dedupe: none", STATED)),
         ("warning", consumer(f"{{to: stripe, {NO_KEY}}}", "dedupe: none")),
-        ("warning", job_that_pays("")),
+        ("warning", job_that_pays()),
         ("warning", consumer(AFTER_A_KEY, topic=STATED)),
         ("warning", consumer(f"{{to: bank, {NO_KEY}}}", SAVED_IDS, STATED)),
         ("warning", consumer("{to: stripe, access: write}", SAVED_IDS, STATED)),
