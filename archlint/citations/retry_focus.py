@@ -2,18 +2,22 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 
 from archlint.citations.snapshots import Snapshot
 from archlint.citations.source_files import CodeFile
 from archlint.citations.spans import definition_around
+from archlint.citations.text_callers import edits_caller, entry_names, writing_names
+from archlint.knowledge.languages import is_source_code
 from archlint.source_code.retries.neighbours import FileNeighbours
-from archlint.source_code.retries.signs import has_retry_loop, has_sign
+from archlint.source_code.retries.signs import has_retry_loop, has_sign, may_retry, may_set_retries, may_write
 from archlint.source_code.vocabulary import has_word
 
 _MAX_LINES = 50
 """Finding the function around a line takes a search, and a helper's file has few such lines."""
+_IMPORT = re.compile(r"(?:from|import|use|using) ")
 
 Edit = tuple[CodeFile, CodeFile]
 
@@ -24,24 +28,41 @@ def retry_focus(edits: Sequence[Edit], paths: Sequence[str], after: Snapshot) ->
     `paths` are the application's files, and `edits` are those of them that change.
     """
     if any(_acts_from_afar(old, new) or _acts_from_afar(new, old) for old, new in edits):
-        return None
+        has_write = any(may_write(after(path).text) for path in paths if is_source_code(path))
+        return None if has_write else set()
     neighbours = FileNeighbours(paths, lambda path: after(path).text)
     focus: set[str] = set()
     for old, new in edits:
-        files = _files_on_routes(old, new, neighbours) if new.language.is_source else set()
+        files = _files_on_routes(old, new, neighbours, after) if new.language.is_source else set()
         if files and _code_of(old) != _code_of(new):
             focus |= files
     return focus
 
 
-def _files_on_routes(old: CodeFile, new: CodeFile, neighbours: FileNeighbours) -> set[str]:
+def _files_on_routes(old: CodeFile, new: CodeFile, neighbours: FileNeighbours, after: Snapshot) -> set[str]:
     """Return the files of which a retried write passes through one, if an edit of this file adds it."""
-    files = {new.path} if neighbours.writes_near(new.path) else set()
+    is_on_route = neighbours.writes_near(new.path) and _may_edit_route(old, new, neighbours, after)
+    files = {new.path} if is_on_route else set()
     # No route passes through an interface, or a file that only creates the provider's client. But it may need them.
     files |= neighbours.writes_behind(new.path)
     if not files and has_sign("payment provider", _text_of(new, _lines_only_in(new, old))):
         return neighbours.writes_using(new.path)
     return files
+
+
+def _may_edit_route(old: CodeFile, new: CodeFile, neighbours: FileNeighbours, after: Snapshot) -> bool:
+    """Return whether a file has a job, a retry or a write, or its edit is in code that may call a write."""
+    if has_sign("payment provider", new.text) or has_sign("certain key", new.text):
+        return True
+    # Importing `shop.tasks` doesn't make a file a job.
+    if has_sign("retry or job", "\n".join(line for line in new.lines if not _IMPORT.match(line))):
+        return True
+    writes = neighbours.writes_near(new.path)
+    names = {name for path in writes for name in entry_names(after(path), writing_names(after(path)))}
+    between = (path for path in neighbours.used_by(new.path) if not writes.isdisjoint(neighbours.used_by(path)))
+    if may_retry(new.text):  # only a retry reaches a write through another file
+        names = names.union(*(entry_names(after(path), names) for path in between))
+    return edits_caller(old, new, names) or edits_caller(new, old, names)
 
 
 def _code_of(file: CodeFile) -> list[tuple[int, str]]:
@@ -61,6 +82,8 @@ def _text_of(file: CodeFile, lines: Iterable[int]) -> str:
 
 def _acts_from_afar(file: CodeFile, other: CodeFile) -> bool:
     """Return whether the lines that only `file` has may set the retries or the key of code that it doesn't call."""
+    if not file.language.is_source and not may_set_retries(file.path, file.text):
+        return False
     edited = _lines_only_in(file, other)
     code = _text_of(file, edited)
     if has_sign("retry setting", code) or has_word("retry setting", code) or has_sign("certain key", code):

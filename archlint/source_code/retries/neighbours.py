@@ -41,8 +41,7 @@ class FileNeighbours:
         return {other for other in writing if path in self.used_by(other)}
 
     def _find_used(self, path: str) -> frozenset[str]:
-        text = self._read(path)
-        words = set(re.findall(r"\w+", _plain_name(text)))
+        words = plain_words(self._read(path))
         if path.endswith(".go"):  # the files of a package need no import
             words.add(_plain_name(import_name(path)))
         used = [found for name in words.intersection(self._paths_by_name) for found in self._named(name, path, words)]
@@ -74,6 +73,10 @@ class FileNeighbours:
 def import_name(path: str) -> str:
     """Return the name under which other files use a file: `billing` for `billing.service.ts` or `billing/index.js`."""
     return posixpath.basename(posixpath.dirname(path)) if path.endswith(".go") else stem_of(path).partition(".")[0]
+
+
+def plain_words(code: str) -> set[str]:
+    return set(re.findall(r"\w+", _plain_name(code)))
 
 
 def _plain_name(text: str) -> str:

@@ -44,13 +44,22 @@ def _encoded_parts(kind: str) -> list[bytes]:
 
 def may_write(text: str) -> bool:
     """Return whether a file may make a payment, or send an idempotency key."""
-    may_pay = has_sign("payment provider", text) and _payment_call().search(_squeezed(text)) is not None
+    may_pay = has_sign("payment provider", text) and has_payment_call(text)
     return (may_pay or has_sign("certain key", text)) and not _GENERATED.search(text, 0, _HEADER_LENGTH)
+
+
+def has_payment_call(text: str) -> bool:
+    return _payment_call().search(_squeezed(text)) is not None
 
 
 def may_retry(text: str) -> bool:
     """Return whether code may be a job or a retry, or has a loop that handles errors."""
     return has_sign("retry or job", text) or has_retry_loop(text)
+
+
+def may_set_retries(path: str, text: str) -> bool:
+    """Return whether a settings file may configure or start something that retries."""
+    return has_sign("worker settings", f"{path} {text}")
 
 
 def has_retry_loop(text: str) -> bool:
