@@ -22,6 +22,8 @@ def applications_in(language: str, paths: Sequence[str], read: Callable[[str], s
     A project is a folder with a dependency file. An application is a project with all those that it depends on, and
     with the source code outside any project.
     """
+    if language == "javascript":
+        return [tuple(paths)]  # BullMQ sets retries where a job is added, which may be in any other package
     dependency_files = _dependency_files(language, paths)
     files: dict[str | None, list[str]] = {}
     for path in paths:
@@ -59,10 +61,7 @@ def _dependency_files(language: str, paths: Iterable[str]) -> dict[str, list[str
     for path in paths:
         if is_dependency_file(path, names):
             files.setdefault(posixpath.dirname(path), []).append(path)
-    if language != "javascript":
-        return files
-    # The packages of a workspace share their queues, and BullMQ sets retries where a job is added.
-    return {folder: files[folder] for folder in files if not folder or _project_of(folder, files) is None}
+    return files
 
 
 def _project_of(path: str, projects: Collection[str]) -> str | None:

@@ -108,7 +108,7 @@ def _ways_to_match(code: ChangedCode) -> Fix:
     )
 
 
-@check("CHG011", "uncited-code", severity=WARNING, core=True, harm=4, when=3)
+@check("CHG011", "uncited-code", severity=WARNING, core=True, harm=4, when=3, traits=(Trait.DUPLICATE_WRITE,))
 def uncited_code(write: UncitedPayment) -> Iterator[FileFinding]:
     """A change lets a retry duplicate a payment, or a write whose idempotency key differs between attempts.
 

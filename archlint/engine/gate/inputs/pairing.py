@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.scope import includes_folder
 from archlint.files.discovery import is_manifest
+from archlint.knowledge.languages import is_source_code
 from archlint.manifest.names import normal
 from archlint.plugin import Trait
 from archlint.records import NamedTuple
@@ -99,6 +100,9 @@ def _is_one_risk(finding: ReportedFinding, fields: Sequence[_Field], twin: Repor
 
 def _is_one_risk_on_line(finding: ReportedFinding, twin: ReportedFinding) -> bool:
     if is_weakening(finding) or is_weakening(twin):
+        return True
+    # An importer and the review of the code find the same retried writes, but report them under different checks.
+    if is_source_code(finding.file) and all(Trait.DUPLICATE_WRITE in found.traits for found in (finding, twin)):
         return True
     return _rule(finding) == _rule(twin) and _field(finding.path) == _field(twin.path)
 

@@ -14,7 +14,7 @@ from tests.support.gate.suppressions import ALLOW, paste
 
 pytestmark = [pytest.mark.usefixtures("repository"), pytest.mark.tier("ci")]
 
-GATE = ("HEAD", "--allow-empty", ALLOW)
+GATE = ("HEAD", ALLOW)
 ONCE = "import stripe\n\n\n@app.task\ndef collect(fee):\n    stripe.Charge.create(amount=fee.cents)\n"
 RETRIED = ONCE.replace("@app.task", "@app.task(autoretry_for=(Exception,))")
 KEYED = RETRIED.replace("cents)", "cents, idempotency_key=fee.id)")
@@ -38,6 +38,7 @@ SETUPS = {
     "another team's manifest": ({"mail/archlint.yaml": PLAIN}, "CHG011"),
     "two manifests": ({"archlint.yaml": PLAIN, "pay/archlint.yaml": PLAIN.replace("shop", "pay")}, "CHG011"),
     "deployment files": (WORKER, "PRM072"),
+    "plain beside deployment files": (WORKER | {"archlint.yaml": PLAIN}, "PRM072"),
     "live": (WORKER | {"archlint.yaml": LIVE}, "PRM072"),
 }
 
@@ -53,10 +54,10 @@ def test_a_retried_payment_is_one_block_that_one_comment_ends(archlint, files, c
         assert archlint("gate", *GATE, "--format", output).code == 1
     paste(blocking_findings(gate_report(archlint, *GATE)[1]))
     assert blocked(archlint, *GATE) == []
-    assert len(blocked(archlint, "HEAD", "--allow-empty")) == 1  # a fork can't accept it
+    assert len(blocked(archlint, "HEAD")) == 1  # a fork can't accept it
 
 
-@pytest.mark.parametrize("setup", ["nothing", "deployment files", "live"])
+@pytest.mark.parametrize("setup", ["nothing", "deployment files", "plain beside deployment files", "live"])
 @pytest.mark.parametrize(
     "head",
     [
@@ -73,7 +74,7 @@ def test_an_existing_risk_blocks_nothing(archlint, setup, head):
     assert blocked(archlint, *GATE) == []
 
 
-@pytest.mark.parametrize("setup", ["nothing", "deployment files", "live"])
+@pytest.mark.parametrize("setup", ["nothing", "deployment files", "plain beside deployment files", "live"])
 def test_accepting_one_payment_hides_no_other(archlint, setup):
     commit(SETUPS[setup][0] | {"fees.py": ONCE})
     write({"fees.py": RETRIED})
@@ -81,6 +82,25 @@ def test_accepting_one_payment_hides_no_other(archlint, setup):
     commit({})
     write({"tips.py": RETRIED.replace("collect", "tip")})
     assert [file for _, file in blocked(archlint, *GATE)] == ["tips.py"]
+
+
+@pytest.mark.parametrize("setup", ["plain", "live"])
+def test_deleting_the_last_manifest_hides_no_payment(archlint, setup):
+    commit(SETUPS[setup][0] | {"fees.py": ONCE})
+    git("rm", "archlint.yaml")
+    write({"fees.py": RETRIED})
+    assert "fees.py" in [file for _, file in blocked(archlint, *GATE)]
+
+
+def test_a_queue_retries_a_worker_in_another_package(archlint):
+    queue = "import { Queue } from 'bullmq';\nnew Queue('fees').add('collect', {}, { attempts: 1 });\n"
+    worker = (
+        "import { Worker } from 'bullmq';\nimport Stripe from 'stripe';\nconst stripe = new Stripe('key');\n"
+        "new Worker('fees', async (job) => {\n  await stripe.charges.create({ amount: job.data.cents });\n});\n"
+    )
+    commit({"api/package.json": "{}", "api/queue.js": queue, "worker/package.json": "{}", "worker/fees.js": worker})
+    write({"api/queue.js": queue.replace("attempts: 1", "attempts: 5")})
+    assert blocked(archlint, *GATE) == [("CHG011", "worker/fees.js")]
 
 
 def test_a_repaired_job_does_not_cover_a_new_one(archlint):
@@ -123,7 +143,7 @@ def test_a_doubtful_write_needs_a_review_until_a_comment_accepts_it(archlint, se
     assert notes(*GATE) == [("fees.py", 11)]
     edit("fees.py", "REASON", "`can_charge` is false once it is busy")
     assert notes(*GATE) == []
-    assert notes("HEAD", "--allow-empty") == [("fees.py", 11)]
+    assert notes("HEAD") == [("fees.py", 11)]
 
 
 JAVA = """package com.example.docs;
