@@ -30,8 +30,8 @@ def with_gate_inputs(request: Request, source: str | None, further: tuple[str, .
 
 
 def _all_inputs(request: Request, further: tuple[str, ...], objective: str) -> Request:
-    from archlint.engine.gate.inputs.split import split_inputs
     from archlint.engine.teams.reading import own_manifests
+    from archlint.files.input_split import split_inputs
     from archlint.files.live_manifests import is_live
 
     of_manifests = replace(request, default_slo=objective)
@@ -82,7 +82,7 @@ def _base_manifests(request: Request, *, in_run: bool) -> Sequence[Source]:
 def _manifests_above(places: Sequence[str], manifests: Sequence[Source]) -> list[Source]:
     """Return those of the manifests that are in the nearest folder which contains all the places."""
     from archlint.engine.findings.scope import includes_folder
-    from archlint.engine.gate.inputs.split import folder_of
+    from archlint.files.input_split import folder_of
 
     folders = map(folder_of, manifests)
     above = [folder for folder in folders if all(includes_folder([folder], place) for place in places)]

@@ -4,34 +4,30 @@ from __future__ import annotations
 
 import datetime
 import os
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.other_systems import NO_OTHERS, OtherSystems
 from archlint.engine.registry.selection import ALL, Layer, split_selectors, validate_selectors
 from archlint.engine.running.time_limit import CHECK_TIMEOUT
-from archlint.files.discovery import STANDARD_INPUT, Source, is_manifest, may_cite_code, searched_paths
-from archlint.files.errors import UsageError
+from archlint.files.discovery import STANDARD_INPUT, Source, searched_paths
 from archlint.files.tree import DISK, Tree
-from archlint.manifest.text.decoding import decode_text
 from archlint.records import dataclass, field, replace
 
 if TYPE_CHECKING:
-    from archlint.citations.new_retries import LocatedWrite
     from archlint.engine.configuration.search import Configurations
     from archlint.engine.configuration.settings import SettingsFinder
-    from archlint.engine.gate.inputs.split import InputSplit
     from archlint.engine.registry.registry import Registry
     from archlint.files.gitignore import Rules
+    from archlint.files.input_split import InputSplit
     from archlint.files.inventory import ProductionPair
-    from archlint.files.revision import Difference, Revision
+    from archlint.files.revision import Revision
     from archlint.importers.importing import Imported, SourceRequest
     from archlint.importers.selection.record import Choice
     from archlint.notes import Note
 
 
-_MAX_SETTINGS_BYTES = 1024 * 1024
 STAND_IN_MANIFEST = b"archlint: 1\nfrom: auto\n"
 """The live manifest that a run with `--from` uses. It declares nothing, and is in no file."""
 
@@ -181,56 +177,6 @@ def with_files(request: Request, files: FromFiles) -> Request:
     )
     folder = path if os.path.isdir(path) else os.path.dirname(path)
     return replace(request, from_files=files, stand_in=Source(os.path.join(folder, "archlint.yaml"), STAND_IN_MANIFEST))
-
-
-def changes_code(revision: Difference, manifests: Sequence[Source], request: Request) -> bool:
-    """Return whether a change needs a review of its code, even if these manifests are unchanged."""
-    return changes_cited_code(revision, manifests, request) or bool(retried_writes_of(revision, manifests, request))
-
-
-def retried_writes_of(revision: Difference, manifests: Sequence[Source], request: Request) -> Sequence[LocatedWrite]:
-    """Return the writes in the run's production code that a change lets a retry duplicate."""
-    if not any(_may_change_retries(path, revision) for path in revision.changed):
-        return ()
-    from archlint.citations.retry_search import new_retried_writes
-    from archlint.citations.snapshots import files_of
-
-    root, _, _ = files_of(revision)
-    folders = (root,) if request.workspace else tuple(request.folders)
-    return new_retried_writes(revision, folders, tuple(filter(may_cite_code, manifests)), request.exclude)
-
-
-def _may_change_retries(path: str, revision: Difference) -> bool:
-    """Return whether a changed file is source code or may hold a worker's retries. This imports very little."""
-    name = os.path.basename(path)
-    if is_manifest(name) or name.endswith(".md"):
-        return False  # the hook's most frequent edits don't even load the table of languages
-    from archlint.knowledge.languages import is_source_code, may_configure_worker
-
-    if not may_configure_worker(name):
-        return is_source_code(name)
-    return any(_may_set_retries(path, tree) for tree in (revision.tree, revision.now))
-
-
-def _may_set_retries(path: str, tree: Tree) -> bool:
-    from archlint.source_code.retries.signs import may_set_retries
-
-    if tree.is_link(path) or not tree.is_file(path):
-        return tree.is_link(path)  # only the search follows links, because they may leave the repository
-    try:
-        return may_set_retries(path, decode_text(tree.content(path, _MAX_SETTINGS_BYTES))[0])
-    except OSError, UsageError:
-        return True
-
-
-def changes_cited_code(revision: Difference, manifests: Sequence[Source], request: Request) -> bool:
-    """Return whether a change edits code that these unchanged manifests cite, or adds work to their code."""
-    own_manifests = tuple(manifest for manifest in manifests if not manifest.is_other)
-    if not revision.changed or not any(map(may_cite_code, own_manifests)):
-        return False
-    from archlint.citations.change import edits_or_adds_work
-
-    return edits_or_adds_work(revision, own_manifests, request.exclude)
 
 
 def settings_finder(request: Request, registry: Registry) -> SettingsFinder:

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 from typing import TYPE_CHECKING
 
+from archlint.engine.changed_code import changes_code
 from archlint.engine.configuration.file import NAMES, PYPROJECT
 from archlint.engine.exit_codes import exit_code
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
@@ -15,7 +16,7 @@ from archlint.engine.fixes.stage import try_advised_values, with_tried_fixes
 from archlint.engine.linting import check_linked, check_sources, load_and_link
 from archlint.engine.registration import load_registry
 from archlint.engine.reporting.causes import shared_value_cause
-from archlint.engine.request import Request, changes_code, settings_finder
+from archlint.engine.request import Request, settings_finder
 from archlint.engine.suppression.admission import Admits, admit_all
 from archlint.engine.teams.links import all_stand_alone
 from archlint.engine.texts import names_of, read_sources

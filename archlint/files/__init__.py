@@ -7,7 +7,8 @@ Start at `tree.py`. A `Tree` is what the readers of a repository see: the disk, 
 - Paths: `boundary.py` keeps a repository's paths and links inside it, `links.py` recognises links, and `paths.py`
   converts paths to forward slashes.
 - Searching: `discovery.py` finds manifests, and `live_manifests.py` tells live ones from plain ones. `gitignore.py` and
-  `belonging.py` decide which files count, and `inventory.py` records what was read or skipped.
+  `belonging.py` decide which files count, and `inventory.py` records what was read or skipped. `input_split.py` says
+  which deployment files the gate compares beside the manifests.
 - Revisions: `revision.py` is the base, `old_manifests.py` has its manifests, and `newer.py` is the head. `files.py` is
   the interface for reading configuration from the disk or the base. `git.py` and `blobs.py` read git's objects, and
   `hook.py` reads the change and the trust in its author from the variables of pre-commit and CI.

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
+from archlint.engine.changed_code import changes_code
 from archlint.engine.gate.change_checks.hidden_findings import hidden_risks
 from archlint.engine.gate.change_checks.repeated_findings import without_repeated_findings
 from archlint.engine.gate.change_checks.runs import with_runs
 from archlint.engine.gate.checking import SnapshotChecker, check_revisions
 from archlint.engine.gate.deciding.new_findings import NewFindings
-from archlint.engine.request import changes_code
 from archlint.files.discovery import Source, may_cite_code
 from archlint.plugin import Trait
 from archlint.records import NamedTuple

@@ -10,12 +10,13 @@ import os
 from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
+from archlint.engine.changed_code import changes_code
 from archlint.engine.configuration.file import NAMES, PYPROJECT
 from archlint.engine.findings.results import Report, Since, Summary
 from archlint.engine.gate.file_coverage.unread_files import unread_files
 from archlint.engine.registry.plugins import find_entry_points
 from archlint.engine.registry.selection import CORE
-from archlint.engine.request import Request, changes_code, settings_finder
+from archlint.engine.request import Request, settings_finder
 from archlint.engine.teams.paths import other_paths
 from archlint.files.discovery import is_manifest
 from archlint.files.live_manifests import is_live

@@ -8,12 +8,12 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
+from archlint.engine.changed_code import retried_writes_of
 from archlint.engine.findings.code_notes import CodeNote
 from archlint.engine.findings.needed_ignores import PLACEHOLDER
 from archlint.engine.gate.change_checks.repeated_findings import advice_among
 from archlint.engine.gate.change_checks.runs import ChangeCheckRun, run_change_checks
 from archlint.engine.gate.suppression.diff import SuppressionDiff
-from archlint.engine.request import retried_writes_of
 from archlint.plugin import WARNING, Check
 from archlint.production.cited_code import UncitedPayment
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
+from archlint.engine.changed_code import changes_cited_code
 from archlint.engine.findings.other_systems import UnreadSystem
 from archlint.engine.findings.results import FileVerdict
-from archlint.engine.request import changes_cited_code
 from archlint.engine.teams.copies import why_invalid
 from archlint.engine.teams.links import DescribedSystem
 from archlint.files.shell import shell_words

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.analysis.requests.slo_scope import is_best_effort
-from archlint.engine.gate.inputs.split import folder_of
+from archlint.files.input_split import folder_of
 from archlint.importers.selection.record import Goals
 from archlint.manifest.loading import load
 from archlint.manifest.names import normal

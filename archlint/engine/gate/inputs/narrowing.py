@@ -15,7 +15,7 @@ from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report, ReportedFinding
-    from archlint.engine.gate.inputs.split import InputSplit
+    from archlint.files.input_split import InputSplit
 
 
 def narrowed(report: Report, split: InputSplit) -> Report:
