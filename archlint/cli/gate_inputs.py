@@ -23,7 +23,7 @@ _FILES_NAMED = 3
 def with_gate_inputs(request: Request, source: str | None, further: tuple[str, ...], objective: str) -> Request:
     """Return the request for all that the gate can read in its paths. `objective` is the default SLO."""
     if source is not None:
-        return _noting_other_folders(with_sources(request, source, further, objective))
+        return _noting_other_folders(_with_files(request, source, further, objective))
     if STANDARD_INPUT in request.paths:
         return _only_manifests(replace(request, default_slo=objective), further)
     return _noting_other_folders(_all_inputs(request, further, objective))
@@ -41,11 +41,12 @@ def _all_inputs(request: Request, further: tuple[str, ...], objective: str) -> R
         in_run = above
         of_manifests = replace(of_manifests, paths=(*request.places, *(manifest.name for manifest in above)))
     without_copies, head = own_manifests(replace(of_manifests, allow_empty=True))
-    split = split_inputs(_folders(request), base, in_run, head)
+    assert request.revision is not None
+    split = split_inputs(_folders(request), base, in_run, head).with_moves(request.revision)
     of_files = replace(request, split=split, exclude=without_copies.exclude)
     if split.folders and not split.has_manifests:
         return _without_manifests(of_files, further, objective)
-    assert request.revision is not None
+    of_manifests = replace(of_manifests, first_manifests=_first_manifests(in_run, head))
     if not split.folders or not request.revision.commit:  # nothing is new in a first commit
         return _only_manifests(of_manifests, further)
     if any(map(is_live, head)):
@@ -58,6 +59,13 @@ def _all_inputs(request: Request, further: tuple[str, ...], objective: str) -> R
 def _only_manifests(request: Request, further: tuple[str, ...]) -> Request:
     """Return the request. Raises UsageError for an option that only applies to deployment files on their own."""
     return with_sources(request, None, further, objective_for(None, None))
+
+
+def _first_manifests(base: Sequence[Source], head: Sequence[Source]) -> tuple[str, ...]:
+    """Return the manifests that the change adds, or none if it also removes one, because that may be a rename."""
+    old = {source.name for source in base}
+    new = {source.name for source in head}
+    return tuple(sorted(new - old)) if old <= new else ()
 
 
 def _folders(request: Request) -> list[str]:
@@ -96,7 +104,15 @@ def _of_files(request: Request, further: tuple[str, ...], objective: str) -> Req
     assert request.split is not None
     folders = tuple(dict.fromkeys(map(relative_path, request.split.folders)))
     request = replace(request, paths=folders, workspace=False, other_paths=(), imports=Imports())
-    return with_sources(request, "auto", further, objective)
+    return _with_files(request, "auto", further, objective)
+
+
+def _with_files(request: Request, source: str, further: tuple[str, ...], objective: str) -> Request:
+    """Return the request for deployment files. A subfolder's `env` and `roles` aren't meant for the repository."""
+    assert request.revision is not None
+    root = str(request.revision.repository.root)
+    is_repository = request.paths == (relative_path(root),)
+    return with_sources(request, source, further, objective, configured_in=root if is_repository else None)
 
 
 def _without_manifests(request: Request, further: tuple[str, ...], objective: str) -> Request:

@@ -65,10 +65,11 @@ def choice_options[F: Callable[..., Any]](function: F) -> F:
     return function
 
 
-def chosen_for(paths: Sequence[str], revision: Revision | None = None) -> Choice:
+def chosen_for(paths: Sequence[str], revision: Revision | None = None, configured_in: str | None = None) -> Choice:
     """Return which environment, values and charts to import: the command's options over the configuration.
 
-    With a revision, this uses the configuration that applies to the change.
+    With a revision, this uses the configuration that applies to the change. It is that of the absolute folder
+    `configured_in`, or else of the current one.
     """
     from archlint.cli.settings import configurations_for
     from archlint.engine.live.choice import configured_choice
@@ -79,7 +80,7 @@ def chosen_for(paths: Sequence[str], revision: Revision | None = None) -> Choice
     for path in (*options["values"], *options["var_file"], *options["charts"]):
         reject_link_out(path)
     places = [path for path in paths if path != STANDARD_INPUT and os.path.exists(path)] or ["."]
-    choice = configured_choice(configurations_for(options, places, revision).of_run())
+    choice = configured_choice(configurations_for(options, places, revision).of_folder(configured_in or os.getcwd()))
     return replace(
         choice,
         environment=environment or choice.environment,
@@ -198,7 +199,13 @@ def questions_about(imported: Imported) -> tuple[Question, ...]:
     return ask(imported.text(), "draft", datetime.date(2000, 1, 1)) if imported.components else ()
 
 
-def with_sources(request: Request, source: str | None, further: tuple[str, ...], objective: str | None) -> Request:
+def with_sources(
+    request: Request,
+    source: str | None,
+    further: tuple[str, ...],
+    objective: str | None,
+    configured_in: str | None = None,
+) -> Request:
     """Return the request changed to read the files that --from and --with name, instead of manifests.
 
     Without them, --env chooses what live manifests read.
@@ -212,7 +219,8 @@ def with_sources(request: Request, source: str | None, further: tuple[str, ...],
     if request.other_paths:
         raise UsageError("--others requires a manifest that names your system; create one with `archlint init --live`")
     sources = requested_sources(source, request.paths or (".",), further)
-    return with_files(request, FromFiles(tuple(sources), objective, chosen_for(request.paths, request.revision)))
+    choice = chosen_for(request.paths, request.revision, configured_in)
+    return with_files(request, FromFiles(tuple(sources), objective, choice))
 
 
 def with_environment(request: Request) -> Request:

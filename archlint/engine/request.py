@@ -122,6 +122,8 @@ class Request:
     """In `gate`: returns the request with `stand_in` that runs beside this one. One report has the results of both."""
     default_slo: str | None = None
     """As in `Document`."""
+    first_manifests: tuple[str, ...] = ()
+    """The manifests that a change adds. They describe what already runs, so a default must not make that a new risk."""
     tree: Tree = DISK
     before: Tree | None = None
     """The files that the checks of changes compare `tree` with."""
@@ -157,6 +159,9 @@ class Request:
     def is_what_if(self) -> bool:
         """Return whether `--set` or `--scale-load` overrides manifest values."""
         return bool(self.overrides) or self.scale_load is not None
+
+    def default_slo_of(self, manifest: str) -> str | None:
+        return None if manifest in self.first_manifests else self.default_slo
 
     @property
     def touches_deployment_files(self) -> bool:

@@ -152,7 +152,7 @@ def _load_source(source: Source, request: Request, drafts: Drafts, overrides: Ov
     """Parse and validate one manifest. Join a live manifest with its files, and add the draft to `drafts`."""
     if source.is_other and overrides is None:
         return load_copy(source)
-    document = read_document(source, request.default_slo)
+    document = read_document(source, request.default_slo_of(source.name))
     if not reads_files(document.data):
         loaded = load_document(document, overrides)
         return _with_live_answers_tried(loaded, request) if loaded.pasted else loaded

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator, Sequence
+from functools import cache, partial
 from typing import TYPE_CHECKING
 
 from archlint.files.boundary import contains
-from archlint.files.discovery import is_manifest
+from archlint.files.discovery import READ_AT_MOST, is_manifest
 from archlint.files.live_manifests import has_from_none, is_live, paths_in_from
 from archlint.knowledge.words import word_list
 from archlint.records import dataclass, replace
@@ -28,6 +29,8 @@ class InputSplit:
     """The folders of the base's manifests with `from: none`."""
     plain: tuple[str, ...] = ()
     """The folders of the base's other manifests."""
+    moved: frozenset[str] = frozenset()
+    """Both paths of each file that moves into or out of those. Only a search of all folders sees it as one file."""
     has_manifests: bool = False
     """Whether the gate compares manifests too. That comparison then checks the application code."""
     has_code: bool = False
@@ -36,9 +39,22 @@ class InputSplit:
     def includes(self, file: str) -> bool:
         """Return whether the comparison of the deployment files answers for this file."""
         path = os.path.join(os.path.realpath(os.path.dirname(file)), os.path.basename(file))
-        if not self.folders or is_manifest(os.path.basename(path)) or _depth_in(self.live, path):
+        if not self.folders or is_manifest(os.path.basename(path)):
             return False
-        return _depth_in(self.detached, path) <= _depth_in(self.plain, path)
+        is_detached = _depth_in(self.detached, path) > _depth_in(self.plain, path)
+        return path in self.moved or not (is_detached or _depth_in(self.live, path))
+
+    def with_moves(self, revision: Revision) -> InputSplit:
+        """Return the split with the files that the change moves across it."""
+        if not self.live and not self.detached:
+            return self
+        paths = [path for path in revision.changed if not is_manifest(os.path.basename(path))]
+        deleted = {path: self.includes(path) for path in paths if not revision.now.has(path)}
+        added = {path: self.includes(path) for path in paths if not revision.tree.has(path)}
+        lines = cache(partial(_lines_of, revision))
+        across = ((old, new) for old in deleted for new in added if deleted[old] != added[new])
+        moves = (move for move in across if _is_one_file(*map(lines, move)))
+        return replace(self, moved=frozenset(path for move in moves for path in move))
 
     def is_touched(self, revision: Revision) -> bool:
         """Return whether the change may affect that comparison."""
@@ -69,6 +85,17 @@ def split_inputs(
 def _has_files_left(split: InputSplit, folder: str) -> bool:
     below = (inner for inner in split.plain if contains(folder, inner))
     return any(split.includes(os.path.join(inner, "")) for inner in (folder, *below))
+
+
+def _lines_of(revision: Revision, path: str) -> frozenset[bytes]:
+    tree = revision.now if revision.now.has(path) else revision.tree
+    is_readable = tree.is_file(path) and not tree.is_link(path)
+    return frozenset(tree.content(path, READ_AT_MOST).splitlines() if is_readable else ())
+
+
+def _is_one_file(old: frozenset[bytes], new: frozenset[bytes]) -> bool:
+    """Return whether most lines are the same, as git does to find a rename."""
+    return 2 * len(old & new) > max(len(old), len(new))
 
 
 def folder_of(manifest: Source) -> str:

@@ -181,3 +181,29 @@ def test_an_ignore_beside_a_plain_manifest_counts(archlint):
     write({"shop/k8s/web.yaml": objects(f"1{IGNORE}")})
     assert blocked(archlint, TRUSTED) == []
     assert blocked(archlint) == SINGLE
+
+
+DATABASE = """\
+resource "aws_db_instance" "orders" {
+  identifier              = "orders"
+  engine                  = "postgres"
+  multi_az                = false
+  backup_retention_period = 7
+}
+"""
+
+
+@pytest.mark.parametrize("name", ["live", "detached"])
+@pytest.mark.parametrize(("old", "new"), [("infra", "pay/infra"), ("pay/infra", "infra")])
+def test_a_file_that_moves_across_a_manifests_folder_is_compared_with_itself(old, new, name, archlint):
+    commit({"pay/archlint.yaml": OTHER_TEAMS[name], **PAY, f"{old}/main.tf": DATABASE})
+    git("mv", old, new)
+    assert blocked(archlint) == []
+    write({f"{new}/main.tf": DATABASE.replace("= 7", "= 1")})
+    assert blocked(archlint) == [("CHG007", f"{new}/main.tf")]
+
+
+def test_a_subfolders_environment_is_not_that_of_the_repository(archlint, monkeypatch):
+    cut_replicas({"pay/archlint.toml": 'env = "staging"', "pay/staging/ledger.yaml": objects(1, "ledger")})
+    monkeypatch.chdir("pay")
+    assert blocked(archlint) == [("LAW120", "../shop/k8s/web.yaml")]

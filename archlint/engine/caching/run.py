@@ -224,7 +224,8 @@ class _PartitionedRun:
     def _load_file(self, index: int) -> Loaded:
         """Return the loaded manifest at this index. Each is loaded only once."""
         if index not in self._loaded:
-            self._loaded[index] = load_document(read_document(self._sources[index], self._request.default_slo))
+            source = self._sources[index]
+            self._loaded[index] = load_document(read_document(source, self._request.default_slo_of(source.name)))
         return self._loaded[index]
 
     @cached_property

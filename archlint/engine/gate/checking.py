@@ -85,7 +85,8 @@ def check_revisions(
     if entries := _guessed_entries(documented_base, head):
         base_with_new_entries = check_copy(documented_base.sources, replace(base_request, entries=entries))
     with_base_demands = manifests.head_with_base_demands(head_request.tree, base.drafts)
-    head_with_base_demands = check_copy(with_base_demands, trial_request)
+    # No edit of a manifest can take the default SLO away, so a finding that needs it is never hidden.
+    head_with_base_demands = check_copy(with_base_demands, replace(trial_request, default_slo=None))
     head_with_base_values = check_head_with(edits.base_values())
     copies = EditedCopies(base_with_new_entries, head_with_base_demands, head_with_base_values)
     check_base_with = partial(_check_base_with, documented_base, load_base, check_snapshot)

@@ -104,7 +104,8 @@ def _is_further_production(manifest: Document, request: Request) -> bool:
 def _files_named_by_from(manifest: Document, request: Request) -> FromFiles:
     """Return the sources and options that the manifest's `from` asks for."""
     sources, choice = read_from_field(manifest, request)
-    has_objective = request.default_slo or (manifest.data or {}).get("system", {}).get("slo", "none") != "none"
+    declares_objective = (manifest.data or {}).get("system", {}).get("slo", "none") != "none"
+    has_objective = declares_objective or request.default_slo_of(manifest.name) is not None
     return FromFiles(tuple(sources), SYSTEM_OBJECTIVE if has_objective else None, choice)
 
 

@@ -30,11 +30,13 @@ def dropped_inputs(change: RevisionPair) -> Iterator[ChangeCheckRun]:
     reported = hiding_manifests(change) | {finding.file for finding in head.findings if finding.code in MANIFEST_ERRORS}
     for system, base_name in _base_manifests(change):
         name = head.scope.sites[system].manifest if system in head.scope.sites else base_name
-        if draft := change.base.drafts.get(base_name):
+        is_gone = name not in head.sources and system not in (head.scope.named or ())
+        draft = change.base.drafts.get(base_name)
+        # `gate` goes on reading the files of a deleted manifest.
+        if draft and not (is_gone and request.split):
             files = _dropped_files(change, draft, name)
             reason = f"{name} no longer includes it"
         else:
-            is_gone = name not in head.sources and system not in (head.scope.named or ())
             files = [name] if is_gone and not request.may_choose_inputs else []
             reason = "this change removes or renames it"
         if files and name not in reported:

@@ -24,10 +24,10 @@ def compare_both(request: Request, run: Callable[[Request], Report]) -> Report:
     if not (request.touches_deployment_files or added or _may_be_accepted_in_files(of_manifests)):
         return of_manifests
     from archlint.engine.gate.inputs.merging import merged_reports
-    from archlint.engine.gate.inputs.narrowing import narrowed
+    from archlint.engine.gate.inputs.narrowing import narrowed, without_moved_files
 
     of_files = narrowed(run(request.deployment_files()), request.split)
-    return merged_reports(of_files, of_manifests, added)
+    return merged_reports(of_files, without_moved_files(of_manifests, of_files, request.split), added)
 
 
 def _may_be_accepted_in_files(of_manifests: Report) -> bool:

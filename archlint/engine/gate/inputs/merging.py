@@ -26,6 +26,11 @@ _FILES_NAMED = 3
 
 def merged_reports(of_files: Report, of_manifests: Report, added: Mapping[str, Site]) -> Report:
     """Return one report with the results of both comparisons. The change adds the manifests of the `added` systems."""
+    findings = joined_findings(of_files, of_manifests, added)
+    since = _merged_since(of_files, of_manifests, added)
+    # A new finding that an older comment in the other file accepts must not pass unnamed.
+    new = {finding.fingerprint for report in (of_files, of_manifests) for finding in report.unsuppressed}
+    covered = [finding for finding in findings if finding.fingerprint in new and _has_older_suppression(finding)]
     sources = {**of_files.sources, **of_manifests.sources}
     rules = {rule.definition.code: rule for report in (of_files, of_manifests) for rule in report.rules}
     has_live = of_manifests.inventory is not None
@@ -34,7 +39,7 @@ def merged_reports(of_files: Report, of_manifests: Report, added: Mapping[str, S
     no_verdict = "" if has_files and not of_manifests.gaps else of_manifests.summary.no_verdict
     report = replace(
         of_manifests,
-        since=_merged_since(of_files, of_manifests, added),
+        since=replace(since, accepted_worse=(*since.accepted_worse, *covered)),
         summary=replace(of_manifests.summary, files=len(sources), components=components, no_verdict=no_verdict),
         missing_fields=LazyRows(lambda: (*of_files.missing_fields, *of_manifests.missing_fields)),
         sources=sources,
@@ -46,7 +51,12 @@ def merged_reports(of_files: Report, of_manifests: Report, added: Mapping[str, S
         gaps=distinct(of_files.gaps, of_manifests.gaps),
         source_error_records=distinct(of_files.source_error_records, of_manifests.source_error_records),
     )
-    return with_findings(report, joined_findings(of_files, of_manifests, added))
+    return with_findings(report, findings)
+
+
+def _has_older_suppression(finding: ReportedFinding) -> bool:
+    suppression = finding.suppressed
+    return suppression is not None and suppression.by in ("inline", "waiver") and not suppression.is_new
 
 
 def _merged_since(files_report: Report, manifests_report: Report, added: Mapping[str, Site]) -> Since:

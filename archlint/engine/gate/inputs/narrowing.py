@@ -1,6 +1,6 @@
-"""Removes what the base's `from` leaves out from the comparison of the deployment files.
+"""Removes the results on files that the gate's other comparison answers for, or that the base's `from` leaves out.
 
-That comparison still reads these files, because an overlay or a cluster's root elsewhere may refer to them. So a
+The comparison of the deployment files still reads them, because an overlay or a root elsewhere may refer to them. So a
 manifest in one folder never changes how the other folders are read.
 """
 
@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.suppression.marking import with_findings
+from archlint.files.discovery import shown_path
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -51,3 +52,13 @@ def narrowed(report: Report, split: InputSplit) -> Report:
         source_error_records=tuple(error for error in report.source_error_records if split.includes(error.file)),
     )
     return with_findings(report, kept(report.findings))
+
+
+def without_moved_files(of_manifests: Report, of_files: Report, split: InputSplit) -> Report:
+    """Return the report without its findings on moved files. A live manifest takes those for added or removed."""
+    assert of_files.since is not None
+    compared = (verdict.file for verdict in of_files.since.files if verdict.status == "compared")
+    moved = set(map(shown_path, split.moved)).intersection(compared)
+    if not moved:
+        return of_manifests
+    return with_findings(of_manifests, (finding for finding in of_manifests.findings if finding.file not in moved))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 from collections import defaultdict
-from collections.abc import Container, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import route_steps
@@ -30,7 +30,7 @@ class RiskPair(NamedTuple):
 
     @property
     def is_on_one_line(self) -> bool:
-        return _line(self.in_files) == _line(self.in_manifest)
+        return line_of(self.in_files) == line_of(self.in_manifest)
 
 
 def risk_pairs(
@@ -38,16 +38,13 @@ def risk_pairs(
 ) -> Iterator[RiskPair]:
     """Yield each finding of the report `of_files` with each finding of the manifests that is the same risk."""
     by_line: dict[tuple[str, int], list[ReportedFinding]] = defaultdict(list)
-    by_name: dict[str, list[ReportedFinding]] = defaultdict(list)
     for finding in in_manifests:
-        by_line[_line(finding)].append(finding)
-        if finding.component and is_manifest(os.path.basename(finding.file)):
-            by_name[normal(finding.component)].append(finding)
-    deployed = {normal(name) for site in of_files.scope.sites.values() for name in site.whole_components}
+        by_line[line_of(finding)].append(finding)
+    by_name = _Namesakes(in_manifests, of_files)
     for finding in in_files:
-        on_line = [twin for twin in by_line.get(_line(finding), ()) if _is_one_risk_on_line(finding, twin)]
+        on_line = [twin for twin in by_line.get(line_of(finding), ()) if _is_one_risk_on_line(finding, twin)]
         yield from (RiskPair(finding, twin, is_certain=True) for twin in on_line)
-        namesakes, is_certain = _namesakes(finding, by_name, deployed)
+        namesakes, is_certain = by_name.of(finding)
         fields = _fields(finding, of_files) if namesakes else ()
         yield from (RiskPair(finding, twin, is_certain) for twin in namesakes if _is_one_risk(finding, fields, twin))
 
@@ -56,25 +53,50 @@ def is_weakening(finding: ReportedFinding) -> bool:
     return Trait.WEAKENING in finding.traits
 
 
-def _line(finding: ReportedFinding) -> tuple[str, int]:
+def line_of(finding: ReportedFinding) -> tuple[str, int]:
     return finding.file, finding.place.line
 
 
-def _namesakes(
-    finding: ReportedFinding, by_name: Mapping[str, Sequence[ReportedFinding]], deployed: Container[str]
-) -> tuple[Sequence[ReportedFinding], bool]:
-    """Return one manifest's findings on a deployed component, and whether they are certain to be about it."""
-    words = normal(finding.component).split("-")
-    namesakes = by_name.get("-".join(words), ())
-    above = {twin.file for twin in namesakes if includes_folder([os.path.dirname(twin.file)], finding.file)}
-    if above:
-        nearest = max(sorted(above), key=lambda file: len(os.path.realpath(os.path.dirname(file))))
-        return [twin for twin in namesakes if twin.file == nearest], True
-    # A release or a namespace often adds a prefix, as in `production-web`.
-    endings = ("-".join(words[start:]) for start in range(1, len(words)))
-    similar = namesakes or [twin for name in endings if name not in deployed for twin in by_name.get(name, ())]
-    is_unique = len({(twin.file, twin.component) for twin in similar}) == 1
-    return similar if is_unique else (), False
+class _Namesakes:
+    """Finds the manifests' findings on a deployed component. Either its name or its folder may differ, but not both."""
+
+    def __init__(self, in_manifests: Sequence[ReportedFinding], of_files: Report) -> None:
+        self._by_name: dict[str, list[ReportedFinding]] = defaultdict(list)
+        for finding in in_manifests:
+            if finding.component and is_manifest(os.path.basename(finding.file)):
+                self._by_name[normal(finding.component)].append(finding)
+        sites = of_files.scope.sites.values()
+        self._deployed = {normal(name) for site in sites for name in site.whole_components}
+        self._files = [file for site in sites for file in site.files if not is_manifest(os.path.basename(file))]
+
+    def of(self, finding: ReportedFinding) -> tuple[list[ReportedFinding], bool]:
+        """Return one manifest's findings on the finding's component, and whether they are certain to be about it."""
+        name = normal(finding.component)
+        if certain := _of_nearest_manifest(self._by_name.get(name, ()), finding.file):
+            return certain, True
+        # A release or a namespace often adds a prefix, as in `production-web`.
+        for short_name in (short for short in self._by_name if name.endswith(f"-{short}")):
+            if self._is_only_candidate(short_name):
+                return _of_nearest_manifest(self._by_name[short_name], finding.file), False
+        # A manifest in a folder such as `docs` has no deployment files of its own.
+        elsewhere = [twin for twin in self._by_name.get(name, ()) if not self._has_own_files(twin.file)]
+        return elsewhere if len({twin.file for twin in elsewhere}) == 1 else [], False
+
+    def _is_only_candidate(self, short_name: str) -> bool:
+        return sum(f"-{name}".endswith(f"-{short_name}") for name in self._deployed) == 1
+
+    def _has_own_files(self, manifest: str) -> bool:
+        return any(_is_above(manifest, file) for file in self._files)
+
+
+def _of_nearest_manifest(findings: Sequence[ReportedFinding], file: str) -> list[ReportedFinding]:
+    above = sorted({finding.file for finding in findings if _is_above(finding.file, file)})
+    nearest = max(above, key=lambda manifest: len(os.path.realpath(os.path.dirname(manifest))), default=None)
+    return [finding for finding in findings if finding.file == nearest]
+
+
+def _is_above(manifest: str, file: str) -> bool:
+    return includes_folder([os.path.dirname(manifest)], file)
 
 
 def _fields(finding: ReportedFinding, report: Report) -> list[_Field]:
@@ -82,7 +104,7 @@ def _fields(finding: ReportedFinding, report: Report) -> list[_Field]:
     assert report.since is not None
     if not is_weakening(finding):
         return [_field(finding.path)]
-    return [_field(edit.path) for edit in report.since.edits if (edit.file, edit.line) == _line(finding)]
+    return [_field(edit.path) for edit in report.since.edits if (edit.file, edit.line) == line_of(finding)]
 
 
 def _field(route: str) -> _Field:

@@ -6,7 +6,7 @@ from collections.abc import Container, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.results import FindingRemark, with_remarks
-from archlint.engine.gate.inputs.pairing import RiskPair, is_weakening, risk_pairs
+from archlint.engine.gate.inputs.pairing import RiskPair, is_weakening, line_of, risk_pairs
 from archlint.engine.reporting.causes import repeats_by_main_finding
 from archlint.engine.suppression.one_cause import AcceptedCauses
 from archlint.plugin import WARNING
@@ -22,11 +22,14 @@ def joined_findings(of_files: Report, of_manifests: Report, added: Container[str
     assert of_manifests.since is not None
     pairs = list(risk_pairs(of_files.findings, of_manifests.findings, of_files))
     joining = _Joining([*of_files.findings, *of_manifests.findings], pairs)
-    # A comment in a deployment file may accept the manifest's finding, and through that a weakening in the same file.
     for pair in pairs:
         joining.accept(pair, pair.in_files, pair.in_manifest, of_manifests.since.worse)
+    has_several_productions = any(site.other_productions for site in of_files.scope.sites.values())
     for pair in pairs:
-        if pair.in_manifest.system not in added:  # a first manifest doesn't vouch for the change that adds it
+        suppression = pair.in_manifest.suppressed
+        # An older comment may have been meant for another environment, and a first manifest can't vouch for its change.
+        is_ambiguous = has_several_productions and suppression is not None and not suppression.is_new
+        if pair.in_manifest.system not in added and not is_ambiguous:
             joining.accept(pair, pair.in_manifest, pair.in_files, of_files.since.worse)
     for pair in pairs:
         joining.show_once(pair)
@@ -38,6 +41,7 @@ class _Joining:
 
     def __init__(self, findings: Sequence[ReportedFinding], pairs: Sequence[RiskPair]) -> None:
         self._accepted: dict[int, ReportedFinding] = {}
+        self._accepted_at: dict[int, tuple[str, int]] = {}
         self._shown: dict[int, ReportedFinding] = {}
         self._repeated: set[int] = set()
         paired = {id(finding) for pair in pairs for finding in (pair.in_files, pair.in_manifest)}
@@ -54,10 +58,16 @@ class _Joining:
             return
         if _hidden_risks(finding) or not _stands_for(twin, finding):
             return
+        # Through the manifest, a comment in a deployment file reaches a weakening on its line, but no other overlay.
+        if id(twin) in self._accepted and self._accepted_at[id(twin)] != line_of(finding):
+            return
         # An older decision only covers the same check on the same thing, at the level that it had.
         is_no_worse = finding.severity <= twin.severity and finding.fingerprint not in worse
         if suppression.is_new or (pair.is_certain and twin.code == finding.code and is_no_worse):
-            self._accepted[id(finding)] = replace(finding, suppressed=suppression)
+            self._accepted[id(finding)] = replace(finding, suppressed=suppression, needed_ignores=(), ignore_choices=())
+            self._accepted_at[id(finding)] = line_of(twin)
+            if pair.is_on_one_line or id(twin) in self._accepted:
+                self._repeated.add(id(finding))
 
     def show_once(self, pair: RiskPair) -> None:
         """Keep only the finding that says more, unless the other one is needed too."""
@@ -74,10 +84,10 @@ class _Joining:
             self._shown[id(shown)] = _naming_both(self._shown.get(id(shown), shown), repeated)
 
     def remaining(self, findings: Sequence[ReportedFinding]) -> list[ReportedFinding]:
-        """Return what is left of one comparison's findings. An accepted risk is only listed where its comment is."""
+        """Return what is left of one comparison's findings. An accepted finding covers those with its cause."""
         causes = AcceptedCauses(self._accepted[id(finding)] for finding in findings if id(finding) in self._accepted)
-        left_out = self._repeated.union(self._accepted)
-        kept = (self._shown.get(id(finding), finding) for finding in findings if id(finding) not in left_out)
+        replaced = self._shown | self._accepted
+        kept = (replaced.get(id(finding), finding) for finding in findings if id(finding) not in self._repeated)
         return list(map(causes.extend_to, kept))
 
     def _rank(self, finding: ReportedFinding) -> tuple[object, ...]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.support.gate.one_service import blocked, gate_report, objects
-from tests.support.gate.repository import commit, write
+from tests.support.gate.repository import commit, git, write
 from tests.support.gate.running import blocking_findings
 
 pytestmark = pytest.mark.usefixtures("repository")
@@ -116,3 +116,23 @@ def test_an_audit_does_not_share_the_gates_cached_results(archlint):
     for _ in range(2):
         assert archlint("check", "--new-since", "HEAD", "--fail-on", "warning").code == 0
         assert archlint("gate").code == 1
+
+
+@pytest.mark.parametrize("others", [{}, {"pay/archlint.yaml": "archlint: 1\nsystem: {name: pay}\n"}], ids=len)
+def test_it_makes_no_new_risk_of_what_a_first_manifest_describes(others, archlint):
+    commit({"k8s/web.yaml": objects(1), **others})
+    write({"archlint.yaml": declared("", 1)})
+    assert blocked(archlint) == []
+
+
+def test_a_renamed_manifest_keeps_it(archlint):
+    commit({"archlint.yaml": declared("", None)})
+    git("mv", "archlint.yaml", "shop.archlint.yaml")
+    write({"shop.archlint.yaml": declared("", 1)})
+    assert blocked(archlint) == [("LAW120", "shop.archlint.yaml")]
+
+
+def test_deleting_a_live_manifest_hides_nothing_that_rests_on_it(archlint):
+    commit({"archlint.yaml": KINDS["live"] + SHOP, "k8s/web.yaml": objects(1)})
+    git("rm", "archlint.yaml")
+    assert blocked(archlint, TRUSTED) == []

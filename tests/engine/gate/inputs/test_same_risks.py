@@ -46,7 +46,12 @@ def test_it_is_one_block_and_the_printed_comment_accepts_it(name, archlint):
     (comment,) = re.findall(r"`(# archlint: ignore.*)REASON`", printed)
     write({file: head[file].replace("replicas: 1", f"replicas: 1  {comment}it is only a demo")})
     code, report = gate_report(archlint, TRUSTED)
-    assert (code, len(report["since"]["accepted"])) == (0, 1)
+    accepted = {
+        finding["file"]
+        for finding in report["findings"]
+        if finding["suppressed"] and finding["suppressed"]["by"] == "inline"
+    }
+    assert (code, len(accepted)) == (0, 2)
     assert len(blocked(archlint)) == 1  # it may be a fork
 
 
@@ -67,7 +72,8 @@ def test_the_comment_may_be_in_either_file(declared, deployed, archlint):
 def test_an_older_comment_covers_the_other_file_too(base, head, archlint):
     commit(base)
     write(head)
-    assert blocked(archlint) == []
+    code, report = gate_report(archlint)
+    assert (code, len(report["since"]["accepted_worse"])) == (0, 1)
 
 
 @pytest.mark.parametrize(
@@ -99,3 +105,34 @@ def test_a_comment_for_another_check_on_the_field_accepts_no_weakening(in_base, 
     commit(base | {"archlint.yaml": accepted} if in_base else base)
     write({"archlint.yaml": accepted, "k8s/mail.yaml": worker("replicas: 1")})
     assert blocked(archlint, TRUSTED) == [("CHG007", "k8s/mail.yaml")]
+
+
+def in_namespace(name: str, replicas: int | str) -> str:
+    return objects(replicas).replace("metadata: {name: web}", f"metadata: {{name: web, namespace: {name}}}")
+
+
+@pytest.mark.parametrize("own_replicas", [1, 3])
+@pytest.mark.parametrize("deployed", [lambda count: in_namespace("b", count), lambda count: objects(count, "old-web")])
+def test_a_comment_accepts_no_namesake_of_another_team(deployed, own_replicas, archlint):
+    commit({"a/archlint.yaml": manifest(3), "a/web.yaml": in_namespace("a", 3), "b/web.yaml": deployed(3)})
+    write({"a/archlint.yaml": manifest(f"1{IGNORE}"), "a/web.yaml": in_namespace("a", own_replicas)})
+    write({"b/web.yaml": deployed(1)})
+    assert ("LAW120", "b/web.yaml") in blocked(archlint, TRUSTED)
+
+
+def regions(in_europe: int | str, in_america: int | str) -> dict[str, str]:
+    return {"envs/prod-eu/web.yaml": objects(in_europe), "envs/prod-us/web.yaml": objects(in_america)}
+
+
+@pytest.mark.parametrize(
+    ("base", "head"),
+    [
+        ({"archlint.yaml": manifest(3), **regions(3, 3)}, {"archlint.yaml": manifest(1), **regions(f"1{IGNORE}", 1)}),
+        ({"archlint.yaml": manifest(f"1{IGNORE}"), **regions(1, 3)}, regions(1, 1)),
+    ],
+    ids=["a comment in one region", "an older comment in the manifest"],
+)
+def test_a_comment_for_one_environment_accepts_no_other(base, head, archlint):
+    commit(base)
+    write(head)
+    assert blocked(archlint, TRUSTED) == [("LAW120", "envs/prod-us/web.yaml")]
