@@ -12,7 +12,7 @@ from archlint.source_code.vocabulary import is_named
 
 _CONTAINER = re.compile(r"\s*(?:\w+ +){0,3}(?:class|module|namespace|trait) |\s*\{\s*$")
 _CONTINUATION = re.compile(r"\s*(?:\} *)?(?:rescue|ensure|except|catch|finally|else|elif|elsif)\b")
-_FUNCTION = re.compile(r"\b(?:def|func|function) +(?:self\.|\([^)\n]*\) *)?(\w+)")
+_FUNCTION = re.compile(r"\b(?:def|func|function) ++(?:self\.|\([^()\n]*+\) *+)?(\w+)")
 _OTHER_NAME = re.compile(r"\b(?:as|import) +(\w+)|\b(\w++)[?!]? *+(?:[=:;(])")
 """An alias, a variable, a field or a method without a keyword."""
 _RUBY_NAME = re.compile(r"\A\s*+(?:(\w+) =|(?:scope|alias|alias_method|delegate) :?(\w+))")

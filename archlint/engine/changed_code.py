@@ -51,8 +51,10 @@ def _may_change_retries(path: str, revision: Difference) -> bool:
 def _may_set_retries(path: str, tree: Tree) -> bool:
     from archlint.source_code.retries.signs import may_set_retries
 
-    if tree.is_link(path) or not tree.is_file(path):
-        return tree.is_link(path)  # only the search follows links, because they may leave the repository
+    if tree.real(path) != path:
+        return True  # only the search follows links, because they may leave the repository
+    if not tree.is_file(path):
+        return False
     try:
         return may_set_retries(path, decode_text(tree.content(path, _MAX_SETTINGS_BYTES))[0])
     except OSError, UsageError:

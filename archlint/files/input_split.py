@@ -89,7 +89,7 @@ def _has_files_left(split: InputSplit, folder: str) -> bool:
 
 def _lines_of(revision: Revision, path: str) -> frozenset[bytes]:
     tree = revision.now if revision.now.has(path) else revision.tree
-    is_readable = tree.is_file(path) and not tree.is_link(path)
+    is_readable = tree.real(path) == path and tree.is_file(path)  # a link may leave the repository
     return frozenset(tree.content(path, READ_AT_MOST).splitlines() if is_readable else ())
 
 

@@ -9,7 +9,7 @@ FILES = {
     "billing/service.py": "import stripe\n\ndef collect(fee):\n    stripe.Charge.create(amount=fee)\n",
     "mail/service.py": "def send(text):\n    pass\n",
     "views.py": "from mail import service\n\ndef show():\n    return 1\n",
-    "checkout.py": "from billing import service\n\ndef buy():\n    return 1\n",
+    "checkout.py": "from billing import service\n\ndef buy():\n    service.collect(1)\n\ndef help():\n    return 7\n",
 }
 
 
@@ -32,7 +32,11 @@ def test_a_distant_edit_reads_only_the_files_that_it_uses():
 
 def test_a_user_of_a_payment_is_in_focus_unless_only_a_comment_changes():
     assert focus_after("checkout.py", "1", "2")[0] == {"checkout.py"}
-    assert focus_after("checkout.py", "1", "1  # no retries")[0] == set()
+    assert focus_after("checkout.py", "(1)", "(1)  # no retries")[0] == set()
+
+
+def test_a_function_that_reaches_no_payment_is_not_in_focus():
+    assert focus_after("checkout.py", "7", "8")[0] == set()
 
 
 def test_a_comment_that_names_a_provider_reads_no_more_files():

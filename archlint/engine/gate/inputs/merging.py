@@ -30,7 +30,7 @@ def merged_reports(of_files: Report, of_manifests: Report, added: Mapping[str, S
     since = _merged_since(of_files, of_manifests, added)
     # A new finding that an older comment in the other file accepts must not pass unnamed.
     new = {finding.fingerprint for report in (of_files, of_manifests) for finding in report.unsuppressed}
-    covered = [finding for finding in findings if finding.fingerprint in new and _has_older_suppression(finding)]
+    covered = [finding for finding in findings if finding.fingerprint in new and _is_already_accepted(finding)]
     sources = {**of_files.sources, **of_manifests.sources}
     rules = {rule.definition.code: rule for report in (of_files, of_manifests) for rule in report.rules}
     has_live = of_manifests.inventory is not None
@@ -54,7 +54,7 @@ def merged_reports(of_files: Report, of_manifests: Report, added: Mapping[str, S
     return with_findings(report, findings)
 
 
-def _has_older_suppression(finding: ReportedFinding) -> bool:
+def _is_already_accepted(finding: ReportedFinding) -> bool:
     suppression = finding.suppressed
     return suppression is not None and suppression.by in ("inline", "waiver") and not suppression.is_new
 

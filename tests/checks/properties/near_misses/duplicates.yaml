@@ -122,7 +122,7 @@
     brokers: {jobs: {mode: job-queues, topics: {all: {delivery: at-least-once}}}}
     externals: {bank: {FACT}}
   verdicts:
-    - ["technology: stripe", info, The 'Bill' job, Stop retrying within 1d]
+    - ["technology: stripe", warning, The 'Bill' job, Stop retrying within 1d]
     - ["duplicates: harmful", warning, The 'Bill' job, NOT Stop retrying]
 
 # What protects it

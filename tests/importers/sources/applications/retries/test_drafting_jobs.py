@@ -206,7 +206,7 @@ def test_each_call_site_is_one_finding_at_its_line(searched):
     searched({name: "\ufeff" + text.replace("\n", "\r\n") for name, text in files.items()})
     found = duplicates()
     assert [(one.file, one.place.line) for one in found] == [("app/jobs/pay_job.rb", 5), ("app/jobs/pay_job.rb", 6)]
-    assert {(one.severity, one.related[0].place.line) for one in found} == {(INFO, 3)}
+    assert {(one.severity, one.related[0].place.line) for one in found} == {(WARNING, 3)}
     assert "'PayJob' job creates a transfer" in found[1].message
 
 
