@@ -97,7 +97,7 @@ class Trait(StrEnum):
     It drops to info if it also depends on an estimate, because then neither side of the comparison is known.
     """
     GUESS = auto()
-    """The declared facts may not show a risk at all, so `--block CORE` reports the finding as advice."""
+    """The declared facts may not show a risk at all, so the gate asks for a review instead of blocking."""
 
     # Changes.
     WEAKENING = auto()

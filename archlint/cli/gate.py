@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from archlint.files.revision import Revision
 
 _FAIL_ON = "warning"
-_BLOCK = ("CORE",)
+_BLOCK = ("ALL",)
 _OBJECTIVE = "99.9%"
 _STANDARD_STREAMS = (0, 1, 2)
 _NO_NEW_IGNORES = Note(
@@ -36,7 +36,7 @@ _NO_NEW_IGNORES = Note(
 )
 _OPTION_OVERRIDES: dict[str | None, dict[str, Any]] = {
     "fail_on": {"default": _FAIL_ON},
-    "block": {"default": _BLOCK, "show_default": True, "help": "Fail only on these checks. ALL blocks on every check."},
+    "block": {"default": _BLOCK, "show_default": True},
     "new_since": {"help": "Same as BASE. All arguments are then paths."},
     "allow_new_ignores": {"help": "Let the change suppress its findings, even if it may come from a fork."},
     "fail_on_not_judged": {"help": "Exit with 1 if a changed file is not checked or a question is open."},
@@ -124,7 +124,7 @@ def _reject_comparison_with_itself(revision: Revision) -> None:
 
 def _with_defaults(request: Request, source: str | None, further: tuple[str, ...], objective: str | None) -> Request:
     """Return the request with the files that the gate reads, and the settings that a fork can't change."""
-    request = replace(request, default_fail_on=_FAIL_ON, default_block=_BLOCK)
+    request = replace(request, default_fail_on=_FAIL_ON)
     if not request.allow_new_ignores:
         from archlint.engine.gate.configuration.base_settings import with_base_settings
 

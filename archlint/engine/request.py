@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.other_systems import NO_OTHERS, OtherSystems
-from archlint.engine.registry.selection import ALL, Layer, split_selectors, validate_selectors
+from archlint.engine.registry.selection import Layer, split_selectors, validate_selectors
 from archlint.engine.running.time_limit import CHECK_TIMEOUT
 from archlint.files.discovery import STANDARD_INPUT, Source, searched_paths
 from archlint.files.tree import DISK, Tree
@@ -77,9 +77,8 @@ class Request:
     ignore: tuple[str, ...] = ()
     block: tuple[str, ...] = ()
     """The selectors of the checks whose findings can fail the run. Empty means all."""
-    default_block: tuple[str, ...] = (ALL,)
     default_fail_on: str = "error"
-    """What the command uses if no configuration sets these. A changed configuration is compared with them."""
+    """What the command uses if no configuration sets it. A changed configuration is compared with it."""
     profile: str | None = None
     overrides: tuple[str, ...] = ()
     scale_load: str | None = None

@@ -7,13 +7,13 @@ from typing import TYPE_CHECKING
 from archlint.engine import exit_codes
 from archlint.engine.running.subjects import CODE_SUBJECTS
 from archlint.phrases import as_sentence, listed, listed_names
-from archlint.plugin import WARNING
+from archlint.plugin import ERROR, WARNING, Trait
 from archlint.records import dataclass
 from archlint.report.comment_heading import NEEDS_REVIEW, PASSED
 from archlint.report.style import visible
 
 if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report
+    from archlint.engine.findings.results import Report, ReportedFinding
 
 _FAIL_LEVELS = {"error": "", "warning": "Warnings also fail this run.", "info": "Any finding fails this run."}
 _UNREAD_PATHS_NAMED = 2
@@ -89,9 +89,16 @@ def _needs_review(report: Report) -> bool:
         return False
     if any(finding.severity >= WARNING for finding in report.since.documented):
         return True
+    if any(map(_is_advice_to_review, report.unsuppressed)):
+        return True
     # A finding on code is worse than a note, so it needs a review even if it doesn't fail the run.
     has_finding = any(finding.code in report.codes_visiting(*CODE_SUBJECTS) for finding in report.unsuppressed)
     return has_finding or any(note.needs_review for note in report.since.code_notes)
+
+
+def _is_advice_to_review(finding: ReportedFinding) -> bool:
+    """Return whether a finding is an error that `block` leaves out, or would block if it weren't a guess."""
+    return finding.is_advice and (finding.severity == ERROR or Trait.GUESS in finding.traits)
 
 
 def _remark_without_failure(report: Report, fail_on: str) -> str:

@@ -15,7 +15,7 @@ from archlint.engine.configuration.file import NAMES, PYPROJECT
 from archlint.engine.findings.results import Report, Since, Summary
 from archlint.engine.gate.file_coverage.unread_files import unread_files
 from archlint.engine.registry.plugins import find_entry_points
-from archlint.engine.registry.selection import CORE
+from archlint.engine.registry.selection import ALL, CORE
 from archlint.engine.request import Request, settings_finder
 from archlint.engine.teams.paths import other_paths
 from archlint.files.discovery import is_manifest
@@ -145,7 +145,7 @@ def _settings_load(request: Request, revision: Revision, configurations: Sequenc
     An upgrade, or new arguments of the hook, can break these without a change of their files.
     """
     has_plugins = any(entry.distribution != BUILT_IN for entry in find_entry_points())
-    blocks_named_checks = request.block not in ((), (CORE,))  # `CORE` is valid without loading any check
+    blocks_named_checks = not set(request.block) <= {ALL, CORE}  # these are valid without loading any check
     has_options = blocks_named_checks or any((request.select, request.extend_select, request.ignore, request.rules))
     if not has_plugins and not has_options and not any(configuration.files for configuration in configurations):
         return True

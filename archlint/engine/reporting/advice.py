@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import FindingRemark, Report, ReportedFinding, with_remarks
-from archlint.engine.registry.selection import CORE, best_selector_weight, selector_weight
+from archlint.engine.registry.selection import ALL, CORE, best_selector_weight, selector_weight
 from archlint.engine.reporting.causes import recount_findings
 from archlint.notes import SETUP, Note
 from archlint.phrases import listed
@@ -54,8 +54,9 @@ def can_block(finding: ReportedFinding, check: Check | None, selectors: Sequence
     """Return whether the selectors of `--block` cover a finding of this check."""
     if check is None or finding.code in MANIFEST_ERRORS:
         return True
-    applicable = [selector for selector in selectors if selector != CORE or Trait.GUESS not in finding.traits]
-    return best_selector_weight(check, applicable, finding.rule) is not None
+    if Trait.GUESS in finding.traits:  # it only blocks for a team that has named its check
+        selectors = [selector for selector in selectors if selector not in (ALL, CORE)]
+    return best_selector_weight(check, selectors, finding.rule) is not None
 
 
 def with_unselected_as_advice(report: Report, selectors: Sequence[str], registry: Registry) -> Report:
@@ -122,7 +123,7 @@ def _by_settings(manifests: Sequence[str], settings_of: SettingsOf) -> list[list
 def _unselected(selectors: Sequence[str], settings: Settings, registry: Registry) -> tuple[str, ...]:
     """Return the codes and rules that the selectors match, but that don't run."""
     names = set()
-    for selector in selectors:
+    for selector in set(selectors) - {ALL}:  # `ALL` asks for whatever runs
         matches = _matches(selector, registry)
         skipped = [(check, rule) for check, rule in matches if not settings.selects(check.code, rule)]
         # A group such as `LIM` doesn't ask for its optional checks, unless it has no others.

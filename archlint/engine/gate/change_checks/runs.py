@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.reporting.building import add_outcomes, report_file_finding
+from archlint.engine.running.outcomes import Outcomes
 from archlint.engine.system_checks import empty_system, run_file_checks
 from archlint.plugin import ERROR, Check
 from archlint.production.parts import Origin, Part, SourceFile
@@ -14,7 +15,6 @@ from archlint.records import NamedTuple, replace
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report, ReportedFinding
     from archlint.engine.gate.revision_pair import RevisionPair
-    from archlint.engine.running.outcomes import Outcomes
 
 
 class ChangeCheckRun(NamedTuple):
@@ -53,9 +53,15 @@ def run_change_checks(
 def with_runs(report: Report, runs: Iterable[ChangeCheckRun]) -> Report:
     """Return the report with the findings and counts of these runs."""
     added: list[ReportedFinding] = []
+    outcomes = Outcomes()
+    checks: dict[str, Check] = {}
     for run in runs:
-        report = add_outcomes(report, run.outcomes, run.checks)
         added += run.findings
+        outcomes.add(run.outcomes)
+        checks |= {check.code: check for check in run.checks}
+    if checks:
+        # Only once, because each call wraps the report's lazy rows in another layer.
+        report = add_outcomes(report, outcomes, checks.values())
     if not added:
         return report
     findings = tuple(sorted((*report.findings, *added), key=lambda finding: finding.order))

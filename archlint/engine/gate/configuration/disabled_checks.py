@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.configuration.search import Configuration
 from archlint.engine.configuration.settings import Settings, SettingsFinder, SettingsOf
 from archlint.engine.registration import load_registry
-from archlint.engine.registry.selection import best_selector_weight
+from archlint.engine.registry.selection import ALL, best_selector_weight
 from archlint.engine.running.deferral import load_check
 from archlint.engine.running.profiles import PROFILES
 from archlint.files.gitignore import TrackedExclusion
@@ -143,9 +143,7 @@ def _relaxations_of_run(
     no_longer_failing = set(_FAILING[base_level]) - set(_FAILING[head_level])
     if no_longer_failing:
         yield RelaxedCheck(f"raises `fail-on` from {base_level} to {head_level}")
-    base_block = base.texts("block") or request.default_block
-    head_block = head.texts("block") or request.default_block
-    yield from _relaxations_of_block(base_block, head_block, settings)
+    yield from _relaxations_of_block(base.texts("block") or (ALL,), head.texts("block") or (ALL,), settings)
     if _is_switched_on(base, "fail-on-not-judged") and not _is_switched_on(head, "fail-on-not-judged"):
         yield RelaxedCheck("disables `fail-on-not-judged`")
     if _is_switched_on(base, "others") and not _is_switched_on(head, "others"):
