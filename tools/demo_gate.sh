@@ -24,5 +24,5 @@ change() {
     "$archlint" gate HEAD "$@" --no-cache || code=$?
     test "$code" -eq 1
 }
-change bookshop chart/values-production.yaml 's/maxReplicas: 20/maxReplicas: 12/' "Blocking a risky change." --block CORE,LAW130
+change bookshop chart/values-production.yaml 's/maxReplicas: 20/maxReplicas: 12/' "Blocking a risky change."
 change checkout pay.py '/Idempotency-Key/d' "Blocking code that no longer matches its manifest."

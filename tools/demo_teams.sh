@@ -21,9 +21,9 @@ change() {
     git show HEAD:archlint.yaml | sed "$2" > archlint.yaml
     printf '\nChecking across teams. The %s team changes one line:\n\n' "$1"
     git --no-pager diff --unified=0 | grep '^[-+]'
-    printf '\n$ archlint gate HEAD --block CORE,LAW130\n'
+    printf '\n$ archlint gate HEAD\n'
     code=0
-    "$archlint" gate HEAD --block CORE,LAW130 --no-cache || code=$?
+    "$archlint" gate HEAD --no-cache || code=$?
     test "$code" -eq 1
 }
 change shop 's/share: 20%/share: 100%/'

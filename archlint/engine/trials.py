@@ -45,15 +45,14 @@ class Trials[Edit: Hashable]:
         self,
         check: Callable[[tuple[Edit, ...]], Sequence[ReportedFinding]],
         is_worse: Callable[[ReportedFinding, ReportedFinding], bool],
-        same_risk: Callable[[ReportedFinding], Hashable] = attrgetter("fingerprint"),
     ) -> None:
         self.findings = cache(check)
         self._is_worse = is_worse
-        self._same_risk = same_risk
 
     def try_change(self, edits: Iterable[Edit], since: tuple[Edit, ...] = ()) -> Effect[ReportedFinding]:
         """Return the effect of the edits, compared with the systems as they are, or with the edits `since`."""
-        return Effect(self.findings(tuple(edits)), partial(self.findings, since), self._is_worse, self._same_risk)
+        before = partial(self.findings, since)
+        return Effect(self.findings(tuple(edits)), before, self._is_worse, attrgetter("fingerprint"))
 
 
 @dataclass(frozen=True, slots=True)

@@ -84,21 +84,21 @@ def _environment_remark(report: Report) -> str:
 
 
 def _needs_review(report: Report) -> bool:
-    """Return whether a change documents a risk, or has edits of code that its author hasn't confirmed or cited."""
+    """Return whether a change documents a risk, may add one, or edits code without confirming or citing it."""
     if report.since is None:
         return False
     if any(finding.severity >= WARNING for finding in report.since.documented):
         return True
-    if any(map(_is_advice_to_review, report.unsuppressed)):
+    if any(map(_is_worth_a_review, report.unsuppressed)):
         return True
     # A finding on code is worse than a note, so it needs a review even if it doesn't fail the run.
     has_finding = any(finding.code in report.codes_visiting(*CODE_SUBJECTS) for finding in report.unsuppressed)
     return has_finding or any(note.needs_review for note in report.since.code_notes)
 
 
-def _is_advice_to_review(finding: ReportedFinding) -> bool:
-    """Return whether a finding is an error that `block` leaves out, or would block if it weren't a guess."""
-    return finding.is_advice and (finding.severity == ERROR or Trait.GUESS in finding.traits)
+def _is_worth_a_review(finding: ReportedFinding) -> bool:
+    """Return whether a finding that doesn't block is an error, or a warning that rests on a guess."""
+    return finding.severity >= (WARNING if Trait.GUESS in finding.traits else ERROR)
 
 
 def _remark_without_failure(report: Report, fail_on: str) -> str:

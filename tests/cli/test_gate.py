@@ -265,8 +265,9 @@ def test_a_folder_without_a_manifest_gets_the_one_above_it(folder, archlint, mon
     ("configuration", "options", "head", "code"),
     [
         ("", (), manifest(1), 1),
-        ("", (), OVERLOADED, 0),
-        ("", ("--block", "ALL"), OVERLOADED, 1),
+        ("", (), OVERLOADED, 1),
+        ("", ("--block", "CORE"), OVERLOADED, 0),
+        ('block = ["CORE"]', (), OVERLOADED, 0),
         ("", ("--fail-on", "error"), manifest(1), 0),
         ('block = ["LAW130"]', (), OVERLOADED, 1),
         ('block = ["LAW130"]', (), manifest(1), 0),
@@ -291,13 +292,13 @@ def test_check_keeps_its_own_defaults(archlint):
 
 def test_the_settings_show_the_defaults(archlint):
     rows = json.loads(archlint("gate", "--show-settings", "--format", "json").out)["run"]
-    assert {"key": "block", "value": ["CORE"], "origin": "default"} in rows
+    assert {"key": "block", "value": ["ALL"], "origin": "default"} in rows
     assert {"key": "fail-on", "value": "warning", "origin": "default"} in rows
 
 
 @pytest.mark.parametrize(
     ("configuration", "is_relaxed"),
-    [('fail-on = "error"', True), ('block = ["LIM"]', True), ('block = ["CORE", "LIM"]', False)],
+    [('fail-on = "error"', True), ('block = ["CORE", "LIM"]', True), ('block = ["ALL"]', False)],
 )
 def test_a_new_configuration_is_compared_with_the_defaults(configuration, is_relaxed, archlint):
     write({"archlint.toml": configuration})
@@ -311,7 +312,7 @@ def test_a_misspelt_selector_in_the_base_blocks_every_check(archlint):
 
 
 def test_the_help_has_the_gates_own_defaults(archlint):
-    assert "[default: CORE]" in archlint("gate", "--help").out
+    assert "[default: ALL]" in archlint("gate", "--help").out
 
 
 # What a fork can't do

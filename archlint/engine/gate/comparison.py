@@ -17,7 +17,7 @@ from archlint.records import NamedTuple
 
 if TYPE_CHECKING:
     from archlint.engine.findings.code_notes import CodeNote
-    from archlint.engine.findings.results import FileVerdict, Report
+    from archlint.engine.findings.results import Caution, FileVerdict, Report
     from archlint.engine.gate.context import GateContext, SnapshotInput
     from archlint.engine.gate.revision_pair import RevisionPair
     from archlint.files.revision import Difference
@@ -30,6 +30,8 @@ class HeadFindings(NamedTuple):
     new_findings: NewFindings
     code_notes: tuple[CodeNote, ...] = ()
     unchecked_code: tuple[FileVerdict, ...] = ()
+    cautions: tuple[Caution, ...] = ()
+    """The weakenings that a fix asked for."""
 
 
 def compare(
@@ -42,6 +44,11 @@ def compare(
     change = check_revisions(context, base_input, check_snapshot)
     new_findings = NewFindings(change)
     report = _with_change_checks(change.head.report, new_findings)
+    cautions: tuple[Caution, ...] = ()
+    if any(Trait.WEAKENING in finding.traits for finding in report.findings):
+        from archlint.engine.gate.change_checks.advised_weakenings import without_advised_weakenings
+
+        report, cautions = without_advised_weakenings(report, change)
     code_notes: tuple[CodeNote, ...] = ()
     unchecked_code: tuple[FileVerdict, ...] = ()
     if _needs_code_review(context, base_input[1]):
@@ -60,7 +67,7 @@ def compare(
         from archlint.engine.gate.suppression.one_edit import with_joined_findings
 
         report = with_joined_findings(report, new_findings)
-    return HeadFindings(report, new_findings, code_notes, unchecked_code)
+    return HeadFindings(report, new_findings, code_notes, unchecked_code, cautions)
 
 
 def _with_change_checks(report: Report, new_findings: NewFindings) -> Report:

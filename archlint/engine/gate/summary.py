@@ -38,6 +38,7 @@ def summarise(head: HeadFindings, report: Report) -> ChangeSummary:
     )
     waivers = WaiverDates(change)
     fixed = (finding for finding in _fixed_findings(head, revealed) if not waivers.is_about_prolonged(finding))
+    cautioned = {caution.precaution.path for caution in head.cautions}
     return ChangeSummary(
         worse=frozenset(
             change.matching.base_finding_of.keys() & {finding.fingerprint for finding in report.unsuppressed}
@@ -50,12 +51,12 @@ def summarise(head: HeadFindings, report: Report) -> ChangeSummary:
         accepted_worse=tuple(finding for finding in report.findings if _is_suppressed_and_worse(finding, new_findings)),
         no_longer_checked=tuple(_unchecked_findings(change)),
         edits=LazyRows(change.edit_list.all),
-        named_edits=tuple(change.edit_list.named()),
+        named_edits=tuple(edit for edit in change.edit_list.named() if edit.path not in cautioned),
         has_same_systems=change.base.has_systems_of(change.head),
         cut_off=frozenset(_callers_of_lost_hosts(head)),
         prolonged_waivers=tuple(waivers.prolonged),
         expired_waivers=tuple(waivers.expired),
-        cautions=cautions_of(change, head.report),
+        cautions=(*head.cautions, *cautions_of(change, head.report)),
         code_notes=head.code_notes,
     )
 

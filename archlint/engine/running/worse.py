@@ -72,9 +72,3 @@ class Effect[Finding]:
             if old is None or self.is_worse(finding, old):
                 findings.append(finding)
         return findings
-
-    def is_gone_or_milder(self, risk: Hashable) -> bool:
-        """Return whether the change leaves fewer findings of a risk that was there, or makes the first one milder."""
-        before = [old for old in self.before() if self.same_risk(old) == risk]
-        after = [now for now in self.after if self.same_risk(now) == risk]
-        return len(after) < len(before) or self.is_worse(before[0], after[0])

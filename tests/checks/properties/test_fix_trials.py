@@ -8,30 +8,29 @@ A Fix is tried as a run shows it, with the second change that the run adds. Ther
 
 from __future__ import annotations
 
-import datetime
 import re
 from collections import Counter
 from collections.abc import Iterator
-from functools import cache
-from itertools import product
 from operator import attrgetter
 from pathlib import Path
 from typing import NamedTuple
 
 import pytest
 
-from archlint.engine.findings.results import AdvisedValue, ReportedAlternative, ReportedFinding
-from archlint.manifest.field_paths import FieldPathError, parse_route, resolve
+from archlint.engine.findings.results import ReportedAlternative, ReportedFinding
 from archlint.plugin import INFO
 from archlint.records import replace
 from tests.support.checks.fix_trials import (
     CHECK_FOLDERS,
-    FIXTURES,
     FOLDERS,
+    FailedTrial,
     Fault,
     Fixture,
+    exceptions,
+    is_stated,
     samples_in_file,
     samples_in_folder,
+    with_dates,
 )
 from tests.support.checks.listed_fixes import SeenFix, listed_fixes, table_mismatches
 from tests.support.paths import ROOT
@@ -45,44 +44,6 @@ STATEMENT = re.compile(r"`[\w.-]+: [^`]+`")
 NO_CONFIGURATION = re.compile(r"\.(ordering|rpo|mean|max_lag|per_request|share|per_instance)$")
 """Fields that relax a target, or describe the workload or the speed of the code."""
 PROMISES_LESS = re.compile(r"(?i)(lower|relax) the ('[^']+' )?(SLO|guarantee)|choose an SLO|remove \w+ from `requires`")
-
-DATES = {"failover.proven": datetime.timedelta(0), "expires": datetime.timedelta(days=365)}
-"""Fields that a Fix asks for and only the team can fill in, and how long after today a trial dates them."""
-
-
-class FailedTrial(NamedTuple):
-    """What went wrong with one alternative, counted from 1, of one finding in one sample."""
-
-    sample: str
-    code: str
-    path: str
-    alternative: str
-    fault: str
-
-
-@cache
-def exceptions() -> dict[FailedTrial, str]:
-    """Return the reason for each trial that may fail."""
-    lines = (FIXTURES / "sweeps" / "fix_exceptions.tsv").read_text("utf-8").splitlines()
-    rows = [line.split("\t") for line in lines if not line.startswith("#")]
-    reasons = {FailedTrial(*case): reason for *case, reason in rows}
-    assert len(reasons) == len(rows)
-    return reasons
-
-
-def with_dates(fixture: Fixture, finding: ReportedFinding, alternative: ReportedAlternative) -> ReportedAlternative:
-    """Return the alternative with the dates that it asks for next to its edits.
-
-    A date that the manifest states is renewed only next to the field of the finding.
-    """
-    dates = {}
-    for (field, ahead), value in product(DATES.items(), alternative.edits):
-        holder = value.path.rpartition(".")[0]
-        path = f"{holder}.{field.rpartition('.')[2]}"
-        is_asked_for = f"`{field}`" in alternative.text and path.endswith(f".{field}")
-        if is_asked_for and (finding.path.startswith(holder) or not is_stated(fixture, path)):
-            dates[path] = AdvisedValue(path, str(fixture.sample.today + ahead), value.file)
-    return replace(alternative, values=(*dates.values(), *alternative.values))
 
 
 def needs_edits(fixture: Fixture, finding: ReportedFinding) -> bool:
@@ -106,14 +67,6 @@ def failed_trials(fixture: Fixture) -> Iterator[tuple[FailedTrial, str]]:
             for fault in faults_of_alternative(fixture, finding, alternative):
                 trial = FailedTrial(fixture.sample.name, finding.code, finding.path, str(number), fault.kind)
                 yield trial, f"{alternative.sentence} -> {fault.detail}"
-
-
-def is_stated(fixture: Fixture, path: str) -> bool:
-    try:
-        resolve(parse_route(path), fixture.linked.files[0].document.data)
-    except FieldPathError:
-        return False
-    return True
 
 
 def is_harmless_remedy(alternative: ReportedAlternative) -> bool:

@@ -6,6 +6,7 @@ import datetime
 import re
 from collections.abc import Iterator
 from functools import cache, cached_property, partial
+from itertools import product
 from pathlib import Path
 from typing import NamedTuple
 
@@ -15,7 +16,7 @@ from archlint.editing.advice import quick_fixes
 from archlint.editing.edits import edited
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.findings.results import Report, ReportedAlternative, ReportedFinding
+from archlint.engine.findings.results import AdvisedValue, Report, ReportedAlternative, ReportedFinding
 from archlint.engine.fixes.stage import with_tried_fixes
 from archlint.engine.fixes.trials import with_values
 from archlint.engine.gate.comparison import compare
@@ -32,6 +33,7 @@ from archlint.engine.suppression.admission import admit_all
 from archlint.engine.trials import TrialScope, link_files
 from archlint.files.discovery import Source
 from archlint.files.live_manifests import is_live
+from archlint.manifest.field_paths import FieldPathError, parse_route, resolve
 from archlint.manifest.loading import Loaded
 from archlint.manifest.text.reader import read
 from archlint.plugin import WARNING
@@ -46,6 +48,8 @@ OTHER_FOLDERS = sorted(folder for folder in FIXTURES.iterdir() if folder.is_dir(
 FOLDERS = [*CHECK_FOLDERS, *OTHER_FOLDERS, ROOT / "examples"]
 
 MANIFEST = re.compile(r"^archlint: 1", re.MULTILINE)
+DATES = {"failover.proven": datetime.timedelta(0), "expires": datetime.timedelta(days=365)}
+"""Fields that a Fix asks for and only the team can fill in, and how long after today a trial dates them."""
 
 
 class Sample(NamedTuple):
@@ -213,3 +217,52 @@ def is_named_next_step(risk: ReportedFinding, alternative: ReportedAlternative) 
         return False
     step = risk.alternatives[0].text.partition(". ")[0].removesuffix(".")
     return f"{step[1:]} ({risk.selector})" in alternative.text
+
+
+class FailedTrial(NamedTuple):
+    """What went wrong with one alternative, counted from 1, of one finding in one sample."""
+
+    sample: str
+    code: str
+    path: str
+    alternative: str
+    fault: str
+
+
+@cache
+def exceptions() -> dict[FailedTrial, str]:
+    """Return the reason for each trial that may fail."""
+    lines = (FIXTURES / "sweeps" / "fix_exceptions.tsv").read_text("utf-8").splitlines()
+    rows = [line.split("\t") for line in lines if not line.startswith("#")]
+    reasons = {FailedTrial(*case): reason for *case, reason in rows}
+    assert len(reasons) == len(rows)
+    return reasons
+
+
+def with_dates(fixture: Fixture, finding: ReportedFinding, alternative: ReportedAlternative) -> ReportedAlternative:
+    """Return the alternative with the dates that it asks for next to its edits.
+
+    A date that the manifest states is renewed only next to the field of the finding.
+    """
+    dates = {}
+    for (field, ahead), value in product(DATES.items(), alternative.edits):
+        holder = value.path.rpartition(".")[0]
+        path = f"{holder}.{field.rpartition('.')[2]}"
+        is_asked_for = f"`{field}`" in alternative.text and path.endswith(f".{field}")
+        if is_asked_for and (finding.path.startswith(holder) or not is_stated(fixture, path)):
+            dates[path] = AdvisedValue(path, str(fixture.sample.today + ahead), value.file)
+    return replace(alternative, values=(*dates.values(), *alternative.values))
+
+
+def is_stated(fixture: Fixture, path: str) -> bool:
+    try:
+        resolve(parse_route(path), fixture.linked.files[0].document.data)
+    except FieldPathError:
+        return False
+    return True
+
+
+def excused_codes(sample: str, finding: ReportedFinding, number: int) -> set[str]:
+    """Return the codes of the findings that this alternative of a fix is known to add."""
+    trials = (trial for trial in exceptions() if trial[:4] == (sample, finding.code, finding.path, str(number)))
+    return {trial.fault.removeprefix("adds ") for trial in trials}

@@ -16,7 +16,7 @@ from archlint.engine.linting import load_catalogue
 from archlint.engine.reporting.building import RunInput, build_report
 from archlint.engine.running.trial_budget import FOR_JOINT_ROLLBACKS, FOR_ROLLBACKS, TrialBudget
 from archlint.engine.running.worse import is_worse
-from archlint.engine.trials import LinkedManifests, Trials, link_files, run_named_checks
+from archlint.engine.trials import LinkedManifests, link_files, run_named_checks
 from archlint.manifest.loading import Loaded, load_document
 from archlint.records import replace
 from archlint.system.elements import Item
@@ -56,19 +56,20 @@ class RevertTrials:
         self._budget = TrialBudget(FOR_JOINT_ROLLBACKS if link else FOR_ROLLBACKS, least_cost=_MIN_TRIAL_COST)
         self._catalogue = cache(partial(load_catalogue, request))
         self._with_rollback_of = cache(self._link_reverted)
-        self._trials = cache(lambda code: Trials(partial(self._run_check, code), _is_worse, _key_without_field))
+        self._findings_by_key = cache(self._run_check)
 
     def is_cause(self, fields: Sequence[ChangedField], finding: ReportedFinding) -> bool | None:
         """Return whether the finding is gone or milder with the base values of these fields; None if not testable."""
         reverted = self._with_rollback_of(tuple(fields))
         if not reverted:
             return None
-        is_reproduced_without_rollback = bool(self._findings_like(finding, fields=()))
-        if not is_reproduced_without_rollback:
+        without_rollback = self._findings_like(finding, fields=())
+        if not without_rollback:
             return None
         if self._affects_less(reverted, finding):
             return True
-        return self._trials(finding.code).try_change(fields).is_gone_or_milder(_key_without_field(finding))
+        with_rollback = self._findings_like(finding, tuple(fields))
+        return len(with_rollback) < len(without_rollback) or _is_worse(without_rollback[0], with_rollback[0])
 
     def _affects_less(self, reverted: LinkedManifests, finding: ReportedFinding) -> bool:
         """Return whether the rollback spares a flow or write that the finding newly affects."""
@@ -105,21 +106,24 @@ class RevertTrials:
         """Return whether the check reports this finding key with these fields rolled back; None if not testable."""
         if not self._with_rollback_of(tuple(fields)):
             return None
-        return replace(key, field=()) in map(_key_without_field, self._trials(code).findings(tuple(fields)))
+        return replace(key, field=()) in self._findings_by_key(code, tuple(fields))
 
     def _findings_like(self, finding: ReportedFinding, fields: tuple[ChangedField, ...]) -> list[ReportedFinding]:
         """Return the findings with the same key that the system has with these fields rolled back."""
-        key = _key_without_field(finding)
-        return [other for other in self._trials(finding.code).findings(fields) if _key_without_field(other) == key]
+        return self._findings_by_key(finding.code, fields).get(_key_without_field(finding), [])
 
-    def _run_check(self, code: str, fields: tuple[ChangedField, ...]) -> Sequence[ReportedFinding]:
-        """Run one check on the system with these fields rolled back, and return its findings."""
+    def _run_check(self, code: str, fields: tuple[ChangedField, ...]) -> dict[FindingKey, list[ReportedFinding]]:
+        """Run one check on the system with these fields rolled back, and return its findings by key."""
         if (linked := self._with_rollback_of(fields)) is None:
-            return ()
+            return {}
         assert self._pair.head is not None
         checks = [check for check in self._settings_of(self._pair.head.document.name).checks if check.code == code]
         outcomes = run_named_checks(linked, checks, self._settings_of, self._request.check_timeout)
-        return build_report(RunInput(linked.files, linked.workspace, checks, self._request.today), outcomes).findings
+        report = build_report(RunInput(linked.files, linked.workspace, checks, self._request.today), outcomes)
+        by_key: dict[FindingKey, list[ReportedFinding]] = {}
+        for finding in report.findings:
+            by_key.setdefault(_key_without_field(finding), []).append(finding)
+        return by_key
 
     def _link_reverted(self, fields: tuple[ChangedField, ...]) -> LinkedManifests | None:
         """Link the head system with these fields rolled back. Return None if it is invalid or the budget is spent."""

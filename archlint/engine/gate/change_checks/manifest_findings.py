@@ -10,7 +10,6 @@ from archlint.engine.findings.results import Edit
 from archlint.engine.gate.attribution.edit_words import edit_of_listed
 from archlint.engine.gate.change_checks.hidden_findings import hiding_manifests
 from archlint.engine.gate.change_checks.runs import ChangeCheckRun, line_origin, run_change_checks
-from archlint.engine.gate.diff.advised import is_advised
 from archlint.engine.gate.diff.fields import rollback_of
 from archlint.engine.gate.snapshots.values import as_text
 from archlint.phrases import common_prefix_length
@@ -43,9 +42,7 @@ class ManifestFindings:
     def on_edited_fields(self) -> Iterator[ChangeCheckRun]:
         """Yield a run for each edit that weakens a safeguard, cuts a limit or replaces a key."""
         risky_edits = [edit for edit in self._edits.declared if edit.has_effect("weakened", "cut", "replaced")]
-        groups = self._change.edit_list.grouped(
-            edit for edit in risky_edits if not is_advised(edit, self._change.matching)
-        )
+        groups = self._change.edit_list.grouped(risky_edits)
         risk_messages = self._risks_with_worst_values(groups)
         for listed, edits in groups:
             # A safeguard without a name in manifest_edits.tsv is only reported if disabling it would cause a finding.

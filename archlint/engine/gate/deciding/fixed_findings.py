@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from functools import cache, cached_property
 from typing import TYPE_CHECKING
 
@@ -36,12 +36,17 @@ class FixedFindings:
     @cached_property
     def _weakened(self) -> set[tuple[str, str]]:
         """Return the system and name of each component or topic whose safeguards the change weakens."""
-        weakened = _weakened_components(self._change.head.report.findings)
-        if declared := [edit for edit in self._change.edits.declared if edit.has_effect("weakened")]:
-            from archlint.engine.gate.diff.advised import is_advised
+        weakened = set(_weakened_components(self._change.head.report.findings))
+        for edit in self._change.edits.declared:
+            if edit.has_effect("weakened"):
+                location = edit.change.location
+                weakened.add((edit.pair.name, edit.component, location.snapshot.line_of(location.path)))
+        if not weakened:
+            return set()
+        from archlint.engine.gate.diff.advised import advised_lines
 
-            weakened |= {(edit.pair.name, edit.component) for edit in declared if not is_advised(edit, self._matching)}
-        return weakened
+        advised = self._change.analysis(advised_lines)
+        return {(system, component) for system, component, line in weakened if line not in advised}
 
     def is_fixed(self, gone: ReportedFinding) -> bool:
         """Return whether a base finding is cleared, and not only because its work was deleted or switched off."""
@@ -169,11 +174,12 @@ class FixedFindings:
         return MissingValues(self._change)
 
 
-def _weakened_components(findings: Iterable[ReportedFinding]) -> set[tuple[str, str]]:
-    """Return the system and name of each component whose safeguards the change weakens or cuts.
+def _weakened_components(findings: Iterable[ReportedFinding]) -> Iterator[tuple[str, str, tuple[str, int] | None]]:
+    """Yield the system and name of each component whose safeguards the change weakens, and the line that does so.
 
     No finding on them counts as fixed: one replica needs no spread, but that is no repair. The name is empty for the
     values of a chart or module, which may be for any component.
     """
-    weakenings = (finding for finding in findings if Trait.WEAKENING in finding.traits)
-    return {(finding.system, finding.component) for finding in weakenings if Trait.LOWERED_LIMIT not in finding.traits}
+    for finding in findings:
+        if Trait.WEAKENING in finding.traits and Trait.LOWERED_LIMIT not in finding.traits:
+            yield finding.system, finding.component, (finding.file, finding.place.line)

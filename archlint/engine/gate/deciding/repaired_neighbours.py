@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from functools import cache
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import route_steps
@@ -28,7 +29,8 @@ def is_revealed_by_repair(finding: ReportedFinding, change: RevisionPair) -> boo
     edits = change.causes(finding.system)
     fields = [field for field in edits.differences if field.has_other_value]
     own_route = route_steps(finding.path)[:2]
-    repairs = _repairs_among([field for field in fields if field.route[:2] != own_route])
+    harmless = change.analysis(_harmless_edits)(finding.system)
+    repairs = _repairs_among([field for field in harmless if field.route[:2] != own_route])
     if repairs and _depends_on_load(finding):
         if change.analysis(_adds_load):
             return False
@@ -79,9 +81,18 @@ def _request_rates(analyses: Analyses) -> dict[tuple[str, str], float]:
     return rates
 
 
-def _repairs_among(fields: Sequence[ChangedField]) -> list[ChangedField]:
+def _harmless_edits(change: RevisionPair) -> Callable[[str], list[ChangedField]]:
+    """Return a cached function that gives a system's edited values that take nothing away."""
+
+    def of_system(system: str) -> list[ChangedField]:
+        fields = (field for field in change.causes(system).differences if field.has_other_value)
+        return [field for field in fields if not field.either.is_whole and not _takes_anything_away(field)]
+
+    return cache(of_system)
+
+
+def _repairs_among(harmless: Sequence[ChangedField]) -> list[ChangedField]:
     """Return the edits that add redundancy or capacity, with the other fields that their deployment lines set."""
-    harmless = [field for field in fields if not field.either.is_whole and not _takes_anything_away(field)]
     repairs = [field for field in harmless if _adds_redundancy_or_capacity(field)]
     routes = {field.route for field in repairs}
     lines = set(filter(None, map(_deployment_line, repairs)))

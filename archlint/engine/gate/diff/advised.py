@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
 from archlint.engine.gate.snapshots.values import as_text, long_form
@@ -9,21 +10,44 @@ from archlint.manifest.text.short_forms import long_form_at
 from archlint.plugin import WARNING
 
 if TYPE_CHECKING:
-    from archlint.engine.findings.results import AdvisedValue
-    from archlint.engine.gate.diff.classified_edits import ClassifiedEdit
-    from archlint.engine.gate.matching.findings import FindingMatches
+    from archlint.engine.findings.results import AdvisedValue, ReportedFinding
+    from archlint.engine.gate.diff.fields import ChangedField
+    from archlint.engine.gate.revision_pair import RevisionPair
     from archlint.engine.gate.snapshots.rewriting import FieldLocation
     from archlint.manifest.text.problems import Path as FieldPath
 
 
-def is_advised(edit: ClassifiedEdit, matching: FindingMatches) -> bool:
-    """Return whether the edit applies the suggested fix of a warning or error that is now gone."""
-    location = edit.change.base_location
-    head = edit.change.head
-    # A new partition key needs a new table, also if a Fix asked for it.
-    if location is None or head is None or head.is_mapping or edit.has_effect("replaced"):
+def advised_lines(change: RevisionPair) -> set[tuple[str, int]]:
+    """Return each file and line that applies the fix of a finding which the change ends, and weakens nothing else."""
+    advised = [value for finding in _ended_findings(change) for value in finding.advised]
+    fixes = set()
+    other_weakenings = set()
+    for pair in change.edits.pairs if advised else ():
+        for edit in change.edits.of(pair):
+            for field in edit.change.leaves():
+                line = field.location.snapshot.line_of(field.location.path)
+                if line and _applies_any(field, advised):
+                    fixes.add(line)
+                elif edit.has_effect("weakened", "cut") and not _applies_any(edit.change, advised):
+                    other_weakenings.add(line)
+    return fixes - other_weakenings
+
+
+def _ended_findings(change: RevisionPair) -> Iterator[ReportedFinding]:
+    """Yield the base findings that are gone, or that were warnings or errors and are now info."""
+    matching = change.matching
+    yield from filter(matching.is_gone, change.documented_base.report.with_subsumed)
+    for finding in change.head.report.findings:
+        base = matching.base_finding_of.get(finding.fingerprint)
+        if base and finding.severity < WARNING <= base.severity:
+            yield base
+
+
+def _applies_any(field: ChangedField, advised: Iterable[AdvisedValue]) -> bool:
+    location = field.base_location
+    head = field.head
+    if location is None or head is None or head.is_mapping:
         return False
-    advised = (value for finding in matching.unmatched_base if finding.severity >= WARNING for value in finding.advised)
     return any(_has_same_effect(value, location, head.data) for value in advised)
 
 

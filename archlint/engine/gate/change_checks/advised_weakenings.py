@@ -1,0 +1,35 @@
+"""Turns the finding on a weakened safeguard into a caution, if archlint's own fix asked for that edit."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.results import Caution
+from archlint.engine.gate.diff.advised import advised_lines
+from archlint.fix import Precaution
+from archlint.plugin import Trait
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.results import Report, ReportedFinding
+    from archlint.engine.gate.revision_pair import RevisionPair
+
+
+def without_advised_weakenings(report: Report, change: RevisionPair) -> tuple[Report, tuple[Caution, ...]]:
+    """Return the report without the weakenings and cuts that a fix asked for, and a caution for each weakening."""
+    advised = [finding for finding in report.findings if is_advised_weakening(finding, change)]
+    fingerprints = {finding.fingerprint for finding in advised}
+    remaining = tuple(finding for finding in report.findings if finding.fingerprint not in fingerprints)
+    cautions = tuple(_as_caution(finding) for finding in advised if Trait.LOWERED_LIMIT not in finding.traits)
+    return replace(report, findings=remaining), cautions
+
+
+def is_advised_weakening(finding: ReportedFinding, change: RevisionPair) -> bool:
+    if Trait.WEAKENING not in finding.traits or finding.is_removed:
+        return False
+    return (finding.file, finding.place.line) in change.analysis(advised_lines)
+
+
+def _as_caution(finding: ReportedFinding) -> Caution:
+    precaution = Precaution(finding.path, "outage", f"{finding.message.removesuffix('.')}.", source="")
+    return Caution(precaution, finding.file, finding.place.line)
