@@ -56,13 +56,12 @@ def _reported(alternative: Alternative, element: Element) -> ReportedAlternative
     values = [value for edit in alternative.edits for value in _values_of(edit, edit.at or element)]
     # If two values set the same field, the later one wins.
     by_field = {(value.file, value.path): value for value in values}
-    described = (edit.at or element for edit in alternative.described)
     return ReportedAlternative(
         alternative.text,
         _without_overridden_removals(list(by_field.values())),
         is_manual=alternative.is_manual,
         precautions=precautions_of(alternative, element),
-        described_files=tuple(place.system.document.name for place in described if not isinstance(place, Outside)),
+        described=tuple(value for edit in alternative.described for value in _values_of(edit, edit.at or element)),
     )
 
 

@@ -358,6 +358,9 @@ def _already_lacked_practice(finding: ReportedFinding, change: RevisionPair) -> 
         return False
     if field_keys and edits.touches(route):
         return False
+    has_left_shared_finding = Trait.WHOLE_HOST in finding.traits and finding.exposure is None and not was_reported
+    if has_left_shared_finding and any(field[:2] == route[:2] and "domains" in field for field in edits.fields):
+        return True
 
     def only_exposes_it(field: ChangedField) -> bool:
         # Some practices, such as spreading, aren't reported at all for one instance.

@@ -19,7 +19,8 @@ if TYPE_CHECKING:
 
 def advised_lines(change: RevisionPair) -> set[tuple[str, int]]:
     """Return each file and line that applies the fix of a finding which the change ends, and weakens nothing else."""
-    advised = [value for finding in _ended_findings(change) for value in finding.advised]
+    alternatives = (alternative for finding in _ended_findings(change) for alternative in finding.alternatives)
+    advised = [value for alternative in alternatives for value in (*alternative.values, *alternative.described)]
     fixes = set()
     other_weakenings = set()
     for pair in change.edits.pairs if advised else ():

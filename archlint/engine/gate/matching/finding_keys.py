@@ -157,7 +157,8 @@ def is_margin_of(finding: ReportedFinding, overload: ReportedFinding) -> bool:
 
     A component that could not serve its peak had no spare capacity either, but most checks report none then.
     """
-    return Trait.MARGIN in finding.traits and Trait.OVERLOAD in overload.traits and (overload.exposure or 0) >= 1
+    is_overload = Trait.OVERLOAD in overload.traits or _limit_of(overload) == _CONNECTIONS
+    return Trait.MARGIN in finding.traits and is_overload and (overload.exposure or 0) >= 1
 
 
 def is_milder_for_one_instance(finding: ReportedFinding, single_point: ReportedFinding) -> bool:
