@@ -15,7 +15,7 @@ ENGINES_OF_TOOL = {
     "mongodump": ("mongodb",),
 }
 _WORD = re.compile(r"[\w-]+")
-_NO_BACKUP = re.compile(r"--schema-only|--no-data|pg_restore|mongorestore|\|\s*(psql|mysql|mariadb)\s")
+NO_BACKUP = re.compile(r"--schema-only|--no-data|pg_restore(?! -l| --list)|mongorestore|\|\s*(psql|mysql|mariadb)\s")
 """A dump without rows, or one that goes straight into another database."""
 
 
@@ -27,6 +27,6 @@ def dumped_engines(item: Object) -> frozenset[str]:
     containers = (*pod["initContainers"].each(), *pod["containers"].each())
     words = (word for container in containers for key in ("command", "args") for word in container[key].each())
     script = " ".join(word.text() or "" for word in words)
-    if _NO_BACKUP.search(script):
+    if NO_BACKUP.search(script):
         return frozenset()
     return frozenset(engine for word in _WORD.findall(script) for engine in ENGINES_OF_TOOL.get(word, ()))

@@ -7,9 +7,9 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from archlint.checks.changes import guarded
 from archlint.checks.changes.value_pairs import changed_values, object_values, resource_values
+from archlint.production.backup_jobs import backup_jobs
 from archlint.production.changes import Revisions, compared_inputs, compared_objects, compared_resources
 from archlint.production.defaults import default_of
-from archlint.production.dumps import dumped_engines
 from archlint.production.identity import Address
 from archlint.production.objects import Object
 from archlint.production.parts import Part
@@ -73,16 +73,12 @@ def _schedulers_with_new_autoscaler(revisions: Revisions) -> Iterator[Cut]:
 
 
 def _cuts_of_backup_jobs(revisions: Revisions) -> Iterator[Cut]:
-    """Yield a cut for each backup job that runs much less often, or stops dumping a database engine."""
+    """Yield a cut for each backup CronJob that runs much less often."""
     for old, new in revisions.kept_objects:
-        values = object_values(old, new) if guarded.is_backup_job(old) else []
-        for value in values:
-            if value.keys == ("spec", "schedule") and cut_of(("backup", *value.keys), *_levels(value)):
+        for value in object_values(old, new) if old.kind == "CronJob" else ():
+            is_rarer = value.keys == ("spec", "schedule") and cut_of(("backup", *value.keys), *_levels(value))
+            if is_rarer and any(job.thing.address == old.address for job in backup_jobs(revisions.before)):
                 yield Cut("backups", new.address, value)
-        if values and dumped_engines(old) - dumped_engines(new):
-            # Point at the edited command if there is one, and otherwise at the last edit.
-            commands = (value for value in values if value.keys[-1] in ("command", "args"))
-            yield Cut("backups", new.address, next(commands, values[-1]))
 
 
 def _levels(value: ValueEdit) -> tuple[str, str]:
@@ -210,8 +206,6 @@ def _follows_port(other: ValueEdit, port: ValueEdit) -> bool:
 
 def _cut_name_if_deleted(thing: Object | Resource) -> str | None:
     """Return the name of the cut that deleting this object or resource would be, or None."""
-    if isinstance(thing, Object) and guarded.is_backup_job(thing):
-        return "backups"
     store = store_at(thing.address)
     if isinstance(thing, Resource) and store is not None and any(map(thing.get, store.copy_of)):
         return "redundancy"  # it sets an attribute that makes it a replica of another store

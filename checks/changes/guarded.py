@@ -7,7 +7,6 @@ import re
 
 from archlint.checks.changes.value_pairs import is_disabled
 from archlint.production.changes import Revisions
-from archlint.production.dumps import dumped_engines
 from archlint.production.model import Production
 from archlint.production.objects import Object, texts_of
 from archlint.production.parts import Part
@@ -19,7 +18,6 @@ from archlint.production.workloads import SCALED, SCALED_OBJECT
 
 BUDGET = "PodDisruptionBudget"
 _MINIMUM_FIELD_BY_AUTOSCALER = {"HorizontalPodAutoscaler": "minReplicas", SCALED_OBJECT: "minReplicaCount"}
-_BACKUP_JOB = re.compile(r"^(?!.*(restore|clean|prune|verify|check)).*backups?(-cron|-job|-cronjob)?$")
 _AUTOSCALING = re.compile(r"(?i)auto_?scal|hpa|keda")
 
 
@@ -106,11 +104,6 @@ def has_one_replica(workload: Object, production: Production) -> bool:
     """Return whether a scalable workload's minimum replica count is 0 or 1. An unset count defaults to 1."""
     minimum = least_replicas(workload, production)
     return workload.kind in SCALED and (not minimum or minimum.integer() in (0, 1))
-
-
-def is_backup_job(item: Object) -> bool:
-    """Return whether the object is a CronJob that dumps a database, or whose name ends in "backup"."""
-    return item.kind == "CronJob" and bool(_BACKUP_JOB.search(item.name) or dumped_engines(item))
 
 
 def may_remain(deleted: Object | Resource, revisions: Revisions) -> bool:

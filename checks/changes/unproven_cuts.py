@@ -13,6 +13,7 @@ from archlint.production.naming import name_address, name_list
 
 if TYPE_CHECKING:
     from archlint.checks.changes.cuts import Cut
+    from archlint.checks.changes.lost_backups import LostBackup
     from archlint.checks.changes.queue_names import AbandonedQueue, HalfRename
     from archlint.production.resources import Resource
 
@@ -91,7 +92,7 @@ def unproven_cut(change: Revisions | EditedField) -> Iterator[FileFinding]:
     - changing a database's data directory or major version, or removing or moving a writable mount in Compose
     - removing a service through `count`, `for_each` or a condition, or removing it but keeping its listener
     - adding a second instance of something that may be a scheduler
-    - running a backup job much less often
+    - running a backup job much less often, editing what it backs up, or stopping one that may have a successor
     - moving a pod with disks to another zone or node
 
     The same edits to manifest fields are reported too. The gate (the check of a change against its base commit) lists
@@ -150,10 +151,12 @@ def _field_finding(field: EditedField) -> FileFinding:
 
 def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
     from archlint.checks.changes.cuts import cut_by_deletion, cut_values
+    from archlint.checks.changes.lost_backups import lost_backups
     from archlint.checks.changes.queue_names import abandoned_queues, half_renames
     from archlint.checks.changes.volumes import unproven_mount_edit
 
     yield from map(_cut_finding, cut_values(revisions))
+    yield from (_backup_finding(loss) for loss in lost_backups(revisions) if not loss.is_certain)
     yield from map(_half_rename_finding, half_renames(revisions))
     yield from map(_abandoned_queue_finding, abandoned_queues(revisions))
     for change in revisions.resources:
@@ -171,6 +174,20 @@ def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
                 f"That is safe only if {_CONDITIONS_OF_DELETIONS[name]}",
                 remedy=either(_CONFIRM, f"Restore {name_address(thing.address)}"),
             )
+
+
+def _backup_finding(loss: LostBackup) -> FileFinding:
+    return FileFinding(
+        at=loss.at,
+        about=loss.address,
+        key="backup",
+        rule="lost-support",
+        is_removed=loss.is_removed,
+        summary=f"{name_address(loss.address)} may back up less data",
+        message=f"This change {loss.event}. That is safe only if {CONDITIONS['backups']}",
+        quoted=loss.quoted,
+        remedy=either(_CONFIRM, "Revert the change"),
+    )
 
 
 def _half_rename_finding(rename: HalfRename) -> FileFinding:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.plugin import WARNING, Trait, Unknown, check
+from archlint.plugin import WARNING, Trait, Unknown, check, either
 from archlint.production.changes import Revisions, traffic_of
 from archlint.production.edited_fields import EditedField
 from archlint.production.findings import CautionedFinding, FileFinding, key_in_file
@@ -15,6 +15,7 @@ from archlint.production.objects import Object
 from archlint.production.resources import Resource
 
 if TYPE_CHECKING:
+    from archlint.checks.changes.lost_backups import LostBackup
     from archlint.checks.changes.weakenings import Weakening
 
 HARMS = {
@@ -65,6 +66,8 @@ def safeguard_weakened(change: Revisions | EditedField) -> Iterator[FileFinding]
     - reducing a replica count or minimum from 2 or more to 1
     - setting backup retention or `minAvailable` to 0
     - disabling or deleting zone redundancy, failover, backups, versioning or persistence
+    - deleting, suspending or scaling to 0 a job or schedule that backs up a datastore, unless another backup replaces
+      it or the datastore is deleted too
     - disabling or deleting a disruption budget, readiness probe, health check or connection draining
     - disabling or deleting a dead-letter queue, outbox, alarm or protection setting
     - changing a health check command so that it can't fail (`NONE`, `exit 0`, `|| true`)
@@ -96,7 +99,8 @@ def safeguard_weakened(change: Revisions | EditedField) -> Iterator[FileFinding]
     operator. Also, after a line is deleted, the cloud provider may keep the old value until the resource is recreated.
 
     Sources: the tables in archlint/knowledge: safeguards.tsv (keys), attribute_defaults.tsv (defaults),
-    manifest_edits.tsv (manifest fields) and brought_safeguards.tsv (safeguards built into each technology).
+    manifest_edits.tsv (manifest fields), backup_signs.tsv (backup jobs) and brought_safeguards.tsv (safeguards built
+    into each technology).
 
     Risky:
         archlint: 1
@@ -143,11 +147,16 @@ def _summary(key: str, owner: str) -> str:
 
 
 def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
+    from archlint.checks.changes.lost_backups import lost_backups
     from archlint.checks.changes.unknown_safeguards import edited_unknown_safeguards
     from archlint.checks.changes.weakenings import weakenings
+    from archlint.production.backup_jobs import backup_jobs
 
+    yield from (_backup_finding(loss) for loss in lost_backups(revisions) if loss.is_certain)
+    jobs = {job.thing.address for job in backup_jobs(revisions.before)} if revisions.deleted else ()
     for thing in revisions.deleted:
-        yield from _deleted_safeguard_findings(thing, revisions)
+        if thing.address not in jobs:
+            yield from _deleted_safeguard_findings(thing, revisions)
     all_weakenings = list(weakenings(revisions))
     yield from (_weakening_finding(weakening, revisions) for weakening in all_weakenings if weakening.is_certain)
     # An uncertain weakening makes the result unknown, unless that safeguard is already reported there.
@@ -160,6 +169,19 @@ def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
     unknown.update(edited_unknown_safeguards(revisions))
     if unknown:
         raise Unknown(*sorted(unknown))
+
+
+def _backup_finding(loss: LostBackup) -> FileFinding:
+    return FileFinding(
+        at=loss.at,
+        about=loss.address,
+        key="backup",
+        is_removed=loss.is_removed,
+        summary=f"{name_address(loss.address)} no longer takes backups",
+        message=f"This change {loss.event}, so {HARMS['backups']}",
+        quoted=loss.quoted,
+        remedy=either("Revert the change", "Add another backup of the datastore in the same change"),
+    )
 
 
 def _weakening_finding(weakening: Weakening, revisions: Revisions) -> FileFinding:

@@ -78,9 +78,6 @@ def _object_weakenings(old: Object, new: Object, revisions: Revisions) -> Iterat
     # If the object's chart wasn't read, its defaults are unknown, and only key names suggest a weakening.
     is_unread = Guess.UNREAD in (old.part[GUESS].text(), new.part[GUESS].text())
     yield from _all_unavailable_weakenings(new, values, revisions)
-    if guarded.is_backup_job(new):
-        suspended = (value for value in values if value.keys == ("spec", "suspend") and value.after.flag())
-        yield from (Weakening("backups", new.address, value, is_certain=True) for value in suspended)
     for weakening in _weakenings_among(new.address, values, knows_defaults=not is_unread):
         if weakening.safeguard in _SAFEGUARDS_OF_SEVERAL_REPLICAS and _guards_one_replica(new, revisions):
             continue
