@@ -29,6 +29,8 @@ class Precaution:
     harm: Harm
     text: str
     source: str
+    replaces_store: bool = False
+    """Whether the edit itself replaces a datastore, broker or topic, so no earlier step makes it safe in place."""
 
     @property
     def sentence(self) -> str:

@@ -18,7 +18,8 @@ class EditedField:
     """A field that a change weakens, cuts or replaces: that is its `effect`. `name` is the safeguard or the cut.
 
     `text` describes the edit, and `before` is the old value. A deleted field is checked as if it had the value `worst`,
-    and `shown` is the resulting finding, unless the safeguard's name already explains the harm.
+    and `shown` is the resulting finding, unless the safeguard's name already explains the harm. For a replaced
+    store, `shown` is its precaution.
     """
 
     at: Origin

@@ -89,6 +89,8 @@ def _needs_review(report: Report) -> bool:
         return False
     if any(finding.severity >= WARNING for finding in report.since.documented):
         return True
+    if report.may_lose_data:
+        return True
     # A finding on code is worse than a note, so it needs a review even if it doesn't fail the run.
     has_finding = any(finding.code in report.codes_visiting(*CODE_SUBJECTS) for finding in report.unsuppressed)
     return has_finding or any(note.needs_review for note in report.since.code_notes)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from archlint.phrases import as_sentence
 from archlint.plugin import WARNING, Trait, check, either
 from archlint.production.changes import Change, Revisions
 from archlint.production.edited_fields import EditedField
@@ -26,7 +27,9 @@ def store_destroyed(change: Change[Object | Resource] | EditedField, revisions: 
       attribute counts if its default is known
     - a PersistentVolumeClaim, StatefulSet or Compose data mount whose name, namespace or host folder changes
     - a disk that shrinks
-    - in a manifest, a new `partition_key` on a table whose key can't be changed
+    - in a manifest, a new `partition_key` on a table whose key can't be changed, or another edit that replaces a
+      datastore, broker or topic, such as making an SQS queue FIFO. A cache only counts with `backed_by: none` or
+      `holds_jobs`
 
     Two cases are reported as info: a log group with a retention of a week or less, and a dead-letter queue that is
     deleted along with its source. A manifest doesn't deploy anything, so a datastore that is renamed or removed there
@@ -79,7 +82,14 @@ def store_destroyed(change: Change[Object | Resource] | EditedField, revisions: 
         from archlint.checks.changes.store_findings import findings_in_files
 
         yield from findings_in_files(change, revisions)
-    elif change.effect == "replaced":  # in a manifest, only a new partition key has this effect
+    elif change.effect == "replaced" and change.shown:
+        yield FileFinding(
+            at=change.at,
+            summary=f"{change.owner} will be recreated empty",
+            message=f"{change.text}. {as_sentence(change.shown).removesuffix('.')}",
+            remedy=either(f"Revert `{change.field}`", "Add its replacement under a new name, and migrate the data"),
+        )
+    elif change.effect == "replaced":  # a new partition key
         yield FileFinding(
             at=change.at,
             summary=f"new partition key for {change.owner} needs a new table",

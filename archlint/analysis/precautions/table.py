@@ -17,6 +17,7 @@ UNSET = "unset"
 KEY = "key:"
 """Marks a key of a deployment file, as opposed to a manifest field."""
 HARMLESS = "none"
+REPLACEMENT = "replacement"
 _DIRECTIONS: dict[str, Callable[[float, float], bool]] = {
     "higher": lambda now, new: new > now,
     "lower": lambda now, new: new < now,
@@ -136,4 +137,6 @@ def find_precaution(target: PrecautionTarget, field: str, now: str, new: str, pa
     row = next((row for row in rows if row.applies_to(target) and row.matches(now, new)), None)
     if row is None or row.harm == HARMLESS:
         return None
-    return Precaution(path, cast("Harm", row.harm), row.sentence.replace("{name}", f"'{target.name}'"), row.source)
+    replaces_store = row.harm == REPLACEMENT
+    harm = "data-loss" if replaces_store else cast("Harm", row.harm)
+    return Precaution(path, harm, row.sentence.replace("{name}", f"'{target.name}'"), row.source, replaces_store)

@@ -14,7 +14,7 @@ import pytest
 
 from archlint.analysis.machines import is_managed
 from archlint.analysis.precautions.state import target_of
-from archlint.analysis.precautions.table import ANY, HARMLESS, KEY, UNSET, PrecautionTarget, Row, all_rows
+from archlint.analysis.precautions.table import ANY, HARMLESS, KEY, REPLACEMENT, UNSET, PrecautionTarget, Row, all_rows
 from archlint.analysis.technology import is_home_made, running
 from archlint.editing.advice import quick_fixes
 from archlint.engine.live.instructions import format_fixes
@@ -245,7 +245,7 @@ def test_each_row_is_well_formed():
         assert set(re.split("[ +]", row.conditions)) <= CONDITIONS, row
         assert all(pattern == ANY or re.compile(pattern) for pattern in (row.now, row.new))
         if row.harm != HARMLESS:
-            assert row.harm in get_args(Harm), row
+            assert row.harm in (*get_args(Harm), REPLACEMENT), row
             assert row.source.startswith("https://"), row
             assert len(re.findall(r"\.(?: |$)", row.sentence)) in (1, 2), row
         elif row.technologies == ANY and row.new != UNSET:

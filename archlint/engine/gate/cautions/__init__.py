@@ -1,1 +1,1 @@
-"""Finds the edits in a change that need a precaution, whether or not a fix advised them. A caution never blocks."""
+"""Finds the edits in a change that need a precaution, whether or not a fix advised them."""

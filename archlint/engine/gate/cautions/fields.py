@@ -13,6 +13,7 @@ from archlint.engine.gate.snapshots.system_snapshot import canonical_technology
 from archlint.engine.gate.snapshots.values import element_at
 from archlint.manifest.field_paths import format_route
 from archlint.records import NamedTuple
+from archlint.system.elements import NONE, Cache
 
 if TYPE_CHECKING:
     from archlint.engine.gate.snapshots.rewriting import FieldLocation
@@ -37,6 +38,17 @@ def field_precautions(changes: Sequence[ChangedField]) -> Iterator[tuple[Precaut
             by_owner.setdefault((base, head), []).append(change)
     for (base, head), owner_changes in by_owner.items():
         yield from _precautions_of_owner(base, head, owner_changes)
+
+
+def replaces_known_store(precaution: Precaution, change: ChangedField) -> bool:
+    """Return whether an edit replaces a datastore, broker or topic that is known to hold data, and keeps its name."""
+    base = _owner_at(change.base_location)
+    head = _owner_at(change.head_location)
+    # A renamed store is already a new one, next to which the old one may remain.
+    if not precaution.replaces_store or base is None or head is None or base.component.name != head.component.name:
+        return False
+    store = base.component
+    return not isinstance(store, Cache) or store.spec.backed_by == NONE or bool(store.spec.holds_jobs)
 
 
 def _owner_at(location: FieldLocation | None) -> _CautionOwner | None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
 from archlint.analysis.precautions.table import may_have_row
@@ -14,8 +14,10 @@ from archlint.knowledge.keys import plain
 from archlint.plugin import Trait
 
 if TYPE_CHECKING:
+    from archlint.engine.gate.diff.classified_edits import ClassifiedEdit
     from archlint.engine.gate.matching.systems import SystemPair
     from archlint.engine.gate.revision_pair import RevisionPair
+    from archlint.fix import Precaution
 
 
 def cautions_of(change: RevisionPair, report: Report) -> tuple[Caution, ...]:
@@ -29,20 +31,22 @@ def cautions_of(change: RevisionPair, report: Report) -> tuple[Caution, ...]:
     return tuple(sorted(cautions, key=lambda caution: (caution.file, caution.line)))
 
 
-def _cautions_on_fields(pair: SystemPair, change: RevisionPair) -> Iterator[Caution]:
-    """Yield the cautions on edited fields, except where a variable hides the old or the new value."""
-    edits = [edit.change for edit in change.edits.of(pair) if not edit.former_owner]
+def precautions_for(edits: Iterable[ClassifiedEdit]) -> Iterator[tuple[Precaution, ChangedField]]:
+    """Yield each precaution for these edits of fields, with the value behind it."""
     candidates = []
     for edit in edits:
-        keys = owner_of(edit.location.path).keys
-        may_need_precaution = bool(keys) and may_have_row(keys[0])
-        if may_need_precaution:
-            candidates.append(edit)
-    if not candidates:
-        return
-    from archlint.engine.gate.cautions.fields import field_precautions
+        keys = owner_of(edit.change.location.path).keys
+        if keys and may_have_row(keys[0]) and not edit.former_owner:
+            candidates += edit.change.leaves()
+    if candidates:
+        from archlint.engine.gate.cautions.fields import field_precautions
 
-    for precaution, field in field_precautions([leaf for edit in candidates for leaf in edit.leaves()]):
+        yield from field_precautions(candidates)
+
+
+def _cautions_on_fields(pair: SystemPair, change: RevisionPair) -> Iterator[Caution]:
+    """Yield the cautions on edited fields, except where a variable hides the old or the new value."""
+    for precaution, field in precautions_for(change.edits.of(pair)):
         caution = Caution(precaution, *change.edit_list.line_of(field))
         if pair.revisions and (change.causes(pair.name).was_hidden(field) or _is_now_hidden(field, caution, change)):
             continue
@@ -86,6 +90,8 @@ def _unexplained(cautions: list[Caution], findings: list[ReportedFinding]) -> li
 
 def _explains(finding: ReportedFinding, caution: Caution) -> bool:
     """Return whether the finding is about the same edit as the caution."""
+    if caution.precaution.harm == "data-loss" and Trait.LOSES_DATA not in finding.traits:
+        return False  # the finding names another harm, and may not block
     edited = route_steps(caution.precaution.path)
     reported = route_steps(finding.path)
     if finding.address is None:

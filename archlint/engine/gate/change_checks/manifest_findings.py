@@ -11,6 +11,7 @@ from archlint.engine.gate.attribution.edit_words import edit_of_listed
 from archlint.engine.gate.change_checks.hidden_findings import hiding_manifests
 from archlint.engine.gate.change_checks.runs import ChangeCheckRun, line_origin, run_change_checks
 from archlint.engine.gate.diff.advised import is_advised
+from archlint.engine.gate.diff.effects import EditEffect
 from archlint.engine.gate.diff.fields import rollback_of
 from archlint.engine.gate.snapshots.values import as_text
 from archlint.phrases import common_prefix_length
@@ -25,6 +26,7 @@ if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
     from archlint.engine.gate.deciding.new_findings import NewFindings
     from archlint.engine.gate.diff.classified_edits import ClassifiedEdit
+    from archlint.fix import Precaution
 
 _Group = tuple["ListedEdit", list["ClassifiedEdit"]]
 
@@ -148,6 +150,12 @@ class ManifestFindings:
         """Return whether reverting these edits together reveals a new warning or error."""
         reverted = self._change.head_with([rollback_of(edit.change, edit.pair) for edit in edits])
         return reverted is not None and bool(self._new_findings.only_in_trial(reverted))
+
+    def on_replaced_store(self, edit: ClassifiedEdit, precaution: Precaution) -> ChangeCheckRun:
+        """Return the run for an edit that replaces a store, as its precaution says."""
+        ((listed, _),) = self._change.edit_list.grouped([edit])
+        subject = self._subject(listed, replace(edit, effect=EditEffect("replaced")), precaution.text)
+        return self._run_checks_on(listed, edit, subject, Revisions(Production(), Production()))
 
     def _run_checks_on(self, listed: ListedEdit, edit: ClassifiedEdit, *arguments: object) -> ChangeCheckRun:
         """Run the checks of changes with these arguments, and return their findings placed at the edited field."""

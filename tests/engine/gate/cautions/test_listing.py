@@ -164,7 +164,7 @@ FILE_EDITS = {
     "an autoscaler replaces the count": ("app.yaml", SIX, WORKLOAD + SCALER, ["outage"]),
     "the autoscaler goes": ("app.yaml", SIX + SCALER, SIX, []),
     "the default count goes": ("app.yaml", ONE, WORKLOAD, []),
-    "CHG004 explains it": ("app.yaml", STATEFUL, STATEFUL.replace("}]}", MOUNT) + CLAIM, []),
+    "a first claim": ("app.yaml", STATEFUL, STATEFUL.replace("}]}", MOUNT) + CLAIM, ["data-loss"]),
     "an operator rolls it out": ("app.yaml", OPERATED, OPERATED.replace("200", "300"), []),
     "first backups": ("main.tf", DATABASE, DATABASE.replace("= 0", "= 7"), ["outage"]),
     "unknown backups": ("main.tf", DATABASE.replace("= 0", "= data.a.b.c"), DATABASE.replace("= 0", "= 7"), []),
