@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from archlint.engine import exit_codes
-from archlint.engine.running.subjects import CODE_SUBJECTS
+from archlint.engine.running.subjects import CHANGE_SUBJECTS, CODE_SUBJECTS
 from archlint.phrases import as_sentence, listed, listed_names
-from archlint.plugin import WARNING
+from archlint.plugin import WARNING, Trait
 from archlint.records import dataclass
 from archlint.report.comment_heading import NEEDS_REVIEW, PASSED
 from archlint.report.style import visible
@@ -89,7 +89,7 @@ def _needs_review(report: Report) -> bool:
         return False
     if any(finding.severity >= WARNING for finding in report.since.documented):
         return True
-    if report.may_lose_data:
+    if _says_data_is_lost(report):
         return True
     # A finding on code is worse than a note, so it needs a review even if it doesn't fail the run.
     has_finding = any(finding.code in report.codes_visiting(*CODE_SUBJECTS) for finding in report.unsuppressed)
@@ -105,3 +105,11 @@ def _remark_without_failure(report: Report, fail_on: str) -> str:
         return "Findings don't fail this run (`--fail-on never`)."
     would_fail = summary.warning and any(exit_codes.fails_run(finding, "warning") for finding in report.findings)
     return "Use `--fail-on warning` to fail on warnings." if would_fail else ""
+
+
+def _says_data_is_lost(report: Report) -> bool:
+    """Return whether a caution, or a finding on the change of any severity, says that deploying it loses data."""
+    if report.since and any(caution.precaution.harm == "data-loss" for caution in report.since.cautions):
+        return True
+    on_change = report.codes_visiting(*CHANGE_SUBJECTS)
+    return any(finding.code in on_change and Trait.LOSES_DATA in finding.traits for finding in report.unsuppressed)

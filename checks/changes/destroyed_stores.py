@@ -26,6 +26,7 @@ def store_destroyed(change: Change[Object | Resource] | EditedField, revisions: 
     - an attribute change that forces replacement, such as a different KMS key, region or project. A newly added
       attribute counts if its default is known
     - a PersistentVolumeClaim, StatefulSet or Compose data mount whose name, namespace or host folder changes
+    - a datastore or broker that switches to a new, empty PersistentVolumeClaim
     - a disk that shrinks
     - in a manifest, a new `partition_key` on a table whose key can't be changed, or another edit that replaces a
       datastore, broker or topic, such as making an SQS queue FIFO. A cache only counts with `backed_by: none` or

@@ -115,17 +115,17 @@ def _does_same_work(new: BackupJob, old: BackupJob) -> bool:
 
 def _is_retired(job: BackupJob, revisions: Revisions) -> bool:
     """Return whether the change also deletes all that the job backs up."""
-    if not job.stores:
-        remaining = (change.after for change in revisions.changes if change.after)
-        return bool(_deleted_datastores(revisions)) and not _datastores(list(remaining), revisions)
-    deleted = (thing for thing in revisions.deleted if thing is not job.thing or job.sidecar)
-    return job.stores <= set(map(store_name, deleted)) - _remaining_names(job, revisions)
+    deleted = _deleted_with(job, revisions)
+    if job.stores:
+        return job.stores <= set(map(store_name, deleted)) - _remaining_names(job, revisions)
+    remaining = [change.after for change in revisions.changes if change.after]
+    return _has_datastore(deleted, revisions) and not _has_datastore(remaining, revisions)
 
 
 def _may_be_retired(job: BackupJob, revisions: Revisions) -> bool:
     """Return whether the change deletes a datastore that may be the job's."""
     is_kept = bool(job.stores) and job.stores <= _remaining_names(job, revisions)
-    return not is_kept and bool(_deleted_datastores(revisions))
+    return not is_kept and _has_datastore(_deleted_with(job, revisions), revisions)
 
 
 def _remaining_names(job: BackupJob, revisions: Revisions) -> set[str]:
@@ -134,14 +134,15 @@ def _remaining_names(job: BackupJob, revisions: Revisions) -> set[str]:
     return {store_name(thing) for thing in kept if thing.address.scope == job.thing.address.scope}
 
 
-def _deleted_datastores(revisions: Revisions) -> list[Object | Resource]:
-    return _datastores(revisions.deleted, revisions)
+def _deleted_with(job: BackupJob, revisions: Revisions) -> list[Object | Resource]:
+    # A job often runs the image of a datastore. But only as a sidecar is it part of one.
+    return [thing for thing in revisions.deleted if thing is not job.thing or job.sidecar]
 
 
-def _datastores(things: Sequence[Object | Resource], revisions: Revisions) -> list[Object | Resource]:
+def _has_datastore(things: Sequence[Object | Resource], revisions: Revisions) -> bool:
     links = (production.links for production in (revisions.before, revisions.after) if production.links)
     servers = {mount.user for revision in links for mount in revision.mounts}
-    return [thing for thing in things if is_datastore(thing) or thing.address in servers]
+    return any(is_datastore(thing) or thing.address in servers for thing in things)
 
 
 def _enables_other_backup(revisions: Revisions) -> bool:

@@ -18,6 +18,7 @@ from archlint.production.parts import gaps_of
 from archlint.production.resources import Resource
 from archlint.production.stores import store_at
 
+_CLAIM = "PersistentVolumeClaim"
 _KEEP_ANNOTATIONS = {
     "helm.sh/resource-policy": ("keep",),
     "argocd.argoproj.io/sync-options": ("Prune=false",),
@@ -29,6 +30,7 @@ def object_findings(old: Object, new: Object | None, is_renamed: bool, revisions
     """Yield a finding if the change deletes, empties or shrinks the storage of a Kubernetes object."""
     if new is not None and not is_renamed:
         yield from _shrunk_volume_findings(old, new)
+        yield from _swapped_claim_findings(old, new, revisions)
     elif old.kind == "StatefulSet" and old.spec["volumeClaimTemplates"][0].is_mapping:
         yield from _stateful_set_findings(old, new, revisions)
     elif (store := store_at(old.address)) and not _is_kept(old):
@@ -40,7 +42,7 @@ def object_findings(old: Object, new: Object | None, is_renamed: bool, revisions
                 f"moves from namespace '{old.namespace}' to '{new.namespace}', where it starts empty. "
                 "The next deploy deletes the old one"
             )
-        is_deleted_claim = new is None and old.kind == "PersistentVolumeClaim"
+        is_deleted_claim = new is None and old.kind == _CLAIM
         yield FileFinding(
             at=new.part["metadata"]["namespace"].origin if new else old.origin,
             is_removed=new is None,
@@ -111,6 +113,31 @@ def _shrunk_volume_findings(old: Object, new: Object) -> Iterator[FileFinding]:
             )
     if unknown := [value for value in sizes if is_undecided(value.before, value.after)]:
         raise Unknown(*(key_in_file(value.keys[-1], value.before.origin) for value in unknown))
+
+
+def _swapped_claim_findings(old: Object, new: Object, revisions: Revisions) -> Iterator[FileFinding]:
+    """Yield a finding if a datastore or broker switches to a new, empty claim. A deleted claim has its own finding."""
+    for edit in changed_values(old.spec, new.spec):
+        if edit.keys[-2:] != ("persistentVolumeClaim", "claimName"):
+            continue
+        before = edit.before.text() or ""
+        after = edit.after.text() or ""
+        claim = revisions.after.objects.find(_CLAIM, new.namespace, after)
+        if not before or claim is None or claim.spec.first("dataSource", "dataSourceRef", "volumeName", "selector"):
+            continue
+        is_new = not revisions.reads_less and revisions.before.objects.find(_CLAIM, old.namespace, after) is None
+        is_deleted = any(thing.address.type == _CLAIM and thing.address.name == before for thing in revisions.deleted)
+        stores = (mount.user for mount in revisions.before.links.mounts) if revisions.before.links else ()
+        if is_new and not is_deleted and old.address in stores:
+            yield FileFinding(
+                at=edit.after.origin,
+                key=before,
+                summary=f"'{new.name}' will start with an empty volume",
+                message=f"{name_object(new)} switches from the volume claim '{before}' to the new, empty '{after}'. "
+                f"The data stays in the old volume{describe_dependants(old.address, revisions)}",
+                quoted=(before, after),
+                remedy=either("Keep the old claim", "Create the new claim and copy the data in an earlier change"),
+            )
 
 
 def _mounting_workload(item: Object, revisions: Revisions) -> Address:

@@ -112,6 +112,7 @@ def looping(replicas):
     return custom("apps/v1", "Deployment", spec)
 
 
+RUNS_SCRIPT = service("volumes: [./run.sh:/run.sh]", script="/run.sh")
 LOCAL = job("pg_dump -h db shop")
 FROM_SECRET = job("pg_dump $URL", more="envFrom: [{secretRef: {name: credentials}}]")
 OTHER_WORKER = WEB.replace("web", "mail")
@@ -191,6 +192,7 @@ BLOCKED = {
     "a chart's switch": switched("backup"),
     "a chart's switch of any name": switched("nightly"),
     "Compose, deleted": compose(gone(service())),
+    "Compose, a mounted script": compose(gone(RUNS_SCRIPT)) | {"run.sh": f"{DUMP}\n"},
     "Compose, 0 replicas": compose(service("deploy: {replicas: <1|0>}")),
     "Compose, a profile": compose(service(added("profiles: [manual]"))),
     "Compose, a backup image": compose(gone("  a: {image: 'prodrigestivill/postgres-backup-local:17'}\n")),
@@ -231,6 +233,7 @@ UNPROVEN = {
     "a variable": objects(job("pg_dump", more="env: [{name: PGDATABASE, value: <shop|test>}]")),
     "a script": objects(*scripted(f"{DUMP}<| -t users>")),
     "Compose, a variable": compose(service("environment: {PGDATABASE: <shop|test>}")),
+    "Compose, the script": compose(RUNS_SCRIPT) | {"run.sh": f"{DUMP}<| -t users>\n"},
     "Compose, the command": compose(service(script="pg_dump -h db <shop|test>")),
     "only its name says backup": objects(gone(job("run", "db-backup", image="shop/tools:1"))),
     "a backup of another store in its place": objects(gone(job()), added(job(DUMP.replace("orders", "users"), "b"))),

@@ -33,7 +33,7 @@ def cautions_of(change: RevisionPair, report: Report) -> tuple[Caution, ...]:
 
 def precautions_for(edits: Iterable[ClassifiedEdit]) -> Iterator[tuple[Precaution, ChangedField]]:
     """Yield each precaution for these edits of fields, with the value behind it."""
-    candidates = []
+    candidates: list[ChangedField] = []
     for edit in edits:
         keys = owner_of(edit.change.location.path).keys
         if keys and may_have_row(keys[0]) and not edit.former_owner:

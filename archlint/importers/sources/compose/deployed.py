@@ -14,7 +14,7 @@ from archlint.importers.drafting.resources import Cloud
 from archlint.importers.reading.expanded import placed
 from archlint.importers.sources.compose.connections import HostDirectory
 from archlint.importers.sources.compose.layers import Layers
-from archlint.importers.sources.compose.mounts import mounted_files
+from archlint.importers.sources.compose.mounts import mounted_dump_scripts, mounted_files
 from archlint.importers.sources.compose.project import Project
 from archlint.importers.sources.compose.service import Service
 from archlint.importers.sources.compose.volumes import Volume, volume_of
@@ -132,7 +132,8 @@ def _settings(service: Service, project: Project) -> Part:
     }
     settings["ports"] = [{"target_port": _target_port(item)} for item in spec["ports"].each()]
 
-    for file in mounted_files(service, project.section("configs")):
+    configs = project.section("configs")
+    for file in (*mounted_files(service, configs), *mounted_dump_scripts(service, configs)):
         settings[os.path.basename(file.name)] = placed(file.text, Origin(file, 0, 0))
         real_path = service.sources.opened.tree.real(file.path or file.name)
         service.sources.inventory.inputs.add(real_path)

@@ -14,11 +14,13 @@ from archlint.importers.sources.compose.folders import has_compose_file_name
 from archlint.importers.sources.compose.layers import Layers
 from archlint.importers.sources.compose.service import Service
 from archlint.importers.sources.compose.volumes import volume_of
+from archlint.production.dumps import ENGINES_OF_TOOL
 from archlint.production.parts import Origin, SourceError, SourceFile
 
 _CONFIGURATION = re.compile(
     r"\.(conf|cfg|cnf|ya?ml|toml|ini|properties|template|tmpl|options)$|(^|/)Caddyfile$", re.IGNORECASE
 )
+_SCRIPT = re.compile(r"\.sh$")
 _COMMENT = re.compile(r"^[ \t]*(#|//|;).*$", re.MULTILINE)
 _PROXY_UPSTREAM = re.compile(
     r"\b(?:server|reverse_proxy|(?:uwsgi|fastcgi|scgi|grpc|memcached)_pass)[ \t]+([a-zA-Z][\w.-]*)(?=[\s;]|:[${])"
@@ -49,6 +51,15 @@ def mounted_files(service: Service, configs: Layers) -> list[SourceFile]:
         for path, _, compose_file in _mount_sources(service, configs)
         for file in _configuration_files(service, path, compose_file)
     ]
+
+
+def mounted_dump_scripts(service: Service, configs: Layers) -> Iterator[SourceFile]:
+    """Yield the mounted shell scripts that a service's command names, and that dump a database."""
+    names = {os.path.basename(word.rstrip(";")) for word in service.script if word.rstrip(";").endswith(".sh")}
+    for path, _, compose_file in _mount_sources(service, configs) if names else ():
+        for file in _configuration_files(service, path, compose_file, _SCRIPT):
+            if os.path.basename(file.name) in names and any(tool in file.text for tool in ENGINES_OF_TOOL):
+                yield file
 
 
 def mounted_jvm_options(service: Service, configs: Layers) -> Iterator[Text]:
@@ -114,7 +125,9 @@ def _mount_sources(service: Service, configs: Layers) -> Iterator[tuple[str, Ori
             yield text.known, item.origin, part.file
 
 
-def _configuration_files(service: Service, path: str, compose_file: SourceFile) -> Iterator[SourceFile]:
+def _configuration_files(
+    service: Service, path: str, compose_file: SourceFile, kind: re.Pattern[str] = _CONFIGURATION
+) -> Iterator[SourceFile]:
     """Yield the configuration file at `path`, or those in that folder. Unreadable and very large files are skipped."""
     tree = service.sources.opened.tree
     full_path = os.path.join(os.path.dirname(compose_file.path or ""), service.spec.scope.seen_from(compose_file, path))
@@ -124,7 +137,7 @@ def _configuration_files(service: Service, path: str, compose_file: SourceFile) 
         return
     if any(map(has_compose_file_name, names)):
         return  # the folder of the project, whose files are about all services
-    for name in [name for name in names if _CONFIGURATION.search(name)][:_MAX_FILES]:
+    for name in [name for name in names if kind.search(name)][:_MAX_FILES]:
         try:
             file = service.beside(name, compose_file)
         except SourceError:

@@ -7,7 +7,7 @@ import pytest
 
 from tests.support.deployments.kubernetes import STATEFUL
 from tests.support.gate.repository import edit
-from tests.support.gate.safeguards import change, compose, resource, terraform
+from tests.support.gate.safeguards import change, compose, objects, resource, terraform, worker
 
 pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
@@ -25,6 +25,14 @@ def topic(technology, fields, more=""):
 
 def edited(type, *lines):
     return terraform(resource(type, *lines))
+
+
+def swapped_claim(image, source=""):
+    claim = "---\napiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {name: %s}\nspec: {accessModes: [a], %s}\n"
+    mount = "volumeMounts: [{name: data, mountPath: /var/lib/postgresql/data}]"
+    volumes = "volumes: [{name: data, persistentVolumeClaim: {claimName: <a|b>}}]"
+    workload = worker("replicas: 1", volumes, mount).replace("mail:1", image)
+    return objects(workload, claim % ("a", ""), f"<|{claim % ('b', source)}>")
 
 
 FIFO = topic("sqs", "settings: {FifoQueue: <false|true>}")
@@ -49,6 +57,7 @@ REPLACED = {
     "a partition key": manifest("datastores", "cassandra, partition_key: <tenant|user>"),
     "Redis as a datastore": manifest("datastores", MEMORYSTORE),
     "a cache of nothing else": manifest("caches", f"{MEMORYSTORE}, backed_by: none"),
+    "an empty claim": swapped_claim("postgres:17"),
     "Terraform, a tier": edited("google_redis_instance", 'tier = "<BASIC|STANDARD_HA>"'),
     "Terraform, a first tier": edited("google_redis_instance", '<|tier = "STANDARD_HA">'),
     "Terraform, first zones": edited("azurerm_redis_cache", '<|zones = ["1", "2"]>'),
@@ -81,6 +90,8 @@ REVIEWED = {
     ),
 }
 PASSED = {
+    "a cloned claim": swapped_claim("postgres:17", "dataSource: {name: a}"),
+    "the claim of an application": swapped_claim("mail:1"),
     "a regional file system in one more zone": manifest("datastores", "efs, zones: [a, b<|, c>]"),
     "a new machine image": edited("aws_instance", 'ami = "<a|b>"'),
     "a new queue": topic("sqs", "<|}, mail: {settings: {FifoQueue: true}>"),
