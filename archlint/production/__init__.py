@@ -8,8 +8,8 @@ Start at `model.py`. Its `Production` is one revision in one environment. Import
   `charts.py` has rendered Helm releases, and `inputs.py` the values given to charts and modules.
 - Cloud resources: `resources.py`, their `values.py` and `defaults.py`, the types that hold data (`stores.py`), and
   CloudWatch alarms (`monitoring.py`).
-- Programs: `programs.py` has what a workload runs. `dumps.py` and `backup_jobs.py` recognise backups, `schedulers.py`
-  recognises schedulers, and `data_directories.py` says where a database keeps its data.
+- Programs: `programs.py` has what a workload runs. `dumps.py` recognises backup jobs, `schedulers.py` recognises
+  schedulers, and `data_directories.py` says where a database keeps its data.
 - Reporting: `identity.py` gives each thing an address, `naming.py` names it in a sentence, and `findings.py` has the
   finding that its checks yield.
 - Faulty settings: `verdicts/` finds safeguards that are configured but don't work, and `conflicts.py` finds settings

@@ -7,9 +7,9 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from archlint.checks.changes import guarded
 from archlint.checks.changes.value_pairs import changed_values, object_values, resource_values
-from archlint.production.backup_jobs import backup_jobs
 from archlint.production.changes import Revisions, compared_inputs, compared_objects, compared_resources
 from archlint.production.defaults import default_of
+from archlint.production.dumps import backup_jobs
 from archlint.production.identity import Address
 from archlint.production.objects import Object
 from archlint.production.parts import Part

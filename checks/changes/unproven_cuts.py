@@ -151,12 +151,15 @@ def _field_finding(field: EditedField) -> FileFinding:
 
 def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
     from archlint.checks.changes.cuts import cut_by_deletion, cut_values
-    from archlint.checks.changes.lost_backups import lost_backups
     from archlint.checks.changes.queue_names import abandoned_queues, half_renames
     from archlint.checks.changes.volumes import unproven_mount_edit
+    from archlint.production.dumps import backup_jobs
 
     yield from map(_cut_finding, cut_values(revisions))
-    yield from (_backup_finding(loss) for loss in lost_backups(revisions) if not loss.is_certain)
+    if backup_jobs(revisions.before):
+        from archlint.checks.changes.lost_backups import lost_backups
+
+        yield from (_backup_finding(loss) for loss in lost_backups(revisions) if not loss.is_certain)
     yield from map(_half_rename_finding, half_renames(revisions))
     yield from map(_abandoned_queue_finding, abandoned_queues(revisions))
     for change in revisions.resources:

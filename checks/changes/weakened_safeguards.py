@@ -147,13 +147,15 @@ def _summary(key: str, owner: str) -> str:
 
 
 def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
-    from archlint.checks.changes.lost_backups import lost_backups
     from archlint.checks.changes.unknown_safeguards import edited_unknown_safeguards
     from archlint.checks.changes.weakenings import weakenings
-    from archlint.production.backup_jobs import backup_jobs
+    from archlint.production.dumps import backup_jobs
 
-    yield from (_backup_finding(loss) for loss in lost_backups(revisions) if loss.is_certain)
-    jobs = {job.thing.address for job in backup_jobs(revisions.before)} if revisions.deleted else ()
+    jobs = {job.thing.address for job in backup_jobs(revisions.before)}
+    if jobs:
+        from archlint.checks.changes.lost_backups import lost_backups
+
+        yield from (_backup_finding(loss) for loss in lost_backups(revisions) if loss.is_certain)
     for thing in revisions.deleted:
         if thing.address not in jobs:
             yield from _deleted_safeguard_findings(thing, revisions)

@@ -3,11 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from itertools import starmap
 from typing import TYPE_CHECKING
 
 from archlint.engine.changed_code import changes_code
-from archlint.engine.gate.cautions.blocking import replacing_edits, without_advised_claims
 from archlint.engine.gate.change_checks.hidden_findings import hidden_risks
 from archlint.engine.gate.change_checks.repeated_findings import without_repeated_findings
 from archlint.engine.gate.change_checks.runs import with_runs
@@ -77,11 +75,10 @@ def _with_change_checks(report: Report, new_findings: NewFindings) -> Report:
         from archlint.engine.gate.change_checks.manifest_findings import ManifestFindings
 
         report = with_runs(report, ManifestFindings(new_findings).runs())
-    if replacements := replacing_edits(change):
-        from archlint.engine.gate.change_checks.manifest_findings import ManifestFindings
+    if change.edits.declared or any(Trait.REJECTED_UPDATE in finding.traits for finding in report.findings):
+        from archlint.engine.gate.cautions.blocking import replaced_stores, without_advised_claims
 
-        report = with_runs(report, starmap(ManifestFindings(new_findings).on_replaced_store, replacements))
-    report = without_advised_claims(report, change)
+        report = with_runs(without_advised_claims(report, change), replaced_stores(new_findings))
     if change.edits.may_end_a_consume:
         from archlint.engine.gate.change_checks.lost_consumers import lost_consumers
 

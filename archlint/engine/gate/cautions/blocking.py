@@ -12,12 +12,22 @@ from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report, ReportedFinding
+    from archlint.engine.gate.change_checks.runs import ChangeCheckRun
+    from archlint.engine.gate.deciding.new_findings import NewFindings
     from archlint.engine.gate.diff.classified_edits import ClassifiedEdit
     from archlint.engine.gate.revision_pair import RevisionPair
     from archlint.fix import Precaution
 
 
-def replacing_edits(change: RevisionPair) -> list[tuple[ClassifiedEdit, Precaution]]:
+def replaced_stores(new_findings: NewFindings) -> Iterator[ChangeCheckRun]:
+    """Yield a run for each manifest edit that replaces a store."""
+    for edit, precaution in _replacing_edits(new_findings.change):
+        from archlint.engine.gate.change_checks.manifest_findings import ManifestFindings
+
+        yield ManifestFindings(new_findings).on_replaced_store(edit, precaution)
+
+
+def _replacing_edits(change: RevisionPair) -> list[tuple[ClassifiedEdit, Precaution]]:
     """Return the manifest edits that replace a store, one for each precaution."""
     found: dict[tuple[str, str], tuple[ClassifiedEdit, Precaution]] = {}
     # A new partition key has an effect of its own.
