@@ -82,6 +82,10 @@ def _with_change_checks(report: Report, new_findings: NewFindings) -> Report:
         from archlint.engine.gate.change_checks.manifest_findings import ManifestFindings
 
         report = with_runs(report, ManifestFindings(new_findings).runs())
+    if change.edits.declared or any(Trait.REJECTED_UPDATE in finding.traits for finding in report.findings):
+        from archlint.engine.gate.cautions.blocking import replaced_stores, without_advised_claims
+
+        report = with_runs(without_advised_claims(report, change), replaced_stores(new_findings))
     if change.edits.may_end_a_consume:
         from archlint.engine.gate.change_checks.lost_consumers import lost_consumers
 

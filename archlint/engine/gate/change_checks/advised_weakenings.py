@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from archlint.engine.findings.priority import LOSS_OF_DATA
 from archlint.engine.findings.results import Caution
 from archlint.engine.gate.diff.advised import advised_lines
-from archlint.fix import Precaution
+from archlint.fix import Harm, Precaution
 from archlint.plugin import Trait
 from archlint.records import replace
 
@@ -17,19 +18,20 @@ if TYPE_CHECKING:
 
 def without_advised_weakenings(report: Report, change: RevisionPair) -> tuple[Report, tuple[Caution, ...]]:
     """Return the report without the weakenings and cuts that a fix asked for, and a caution for each weakening."""
-    advised = [finding for finding in report.findings if is_advised_weakening(finding, change)]
+    advised = [finding for finding in report.findings if _is_advised(finding, change)]
     fingerprints = {finding.fingerprint for finding in advised}
     remaining = tuple(finding for finding in report.findings if finding.fingerprint not in fingerprints)
     cautions = tuple(_as_caution(finding) for finding in advised if Trait.LOWERED_LIMIT not in finding.traits)
     return replace(report, findings=remaining), cautions
 
 
-def is_advised_weakening(finding: ReportedFinding, change: RevisionPair) -> bool:
+def _is_advised(finding: ReportedFinding, change: RevisionPair) -> bool:
     if Trait.WEAKENING not in finding.traits or finding.is_removed:
         return False
     return (finding.file, finding.place.line) in change.analysis(advised_lines)
 
 
 def _as_caution(finding: ReportedFinding) -> Caution:
-    precaution = Precaution(finding.path, "outage", f"{finding.message.removesuffix('.')}.", source="")
+    harm: Harm = "data-loss" if finding.harm >= LOSS_OF_DATA else "outage"
+    precaution = Precaution(finding.path, harm, f"{finding.message.removesuffix('.')}.", source="")
     return Caution(precaution, finding.file, finding.place.line)
