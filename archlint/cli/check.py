@@ -292,6 +292,10 @@ def run_check(
             # What git has said about the files is out of date.
             settings = RunSettings(context)
             request = replace(request, revision=settings.revision, configurations=settings.configurations)
+    if new_since is not None and (request.technologies or settings.configurations.of_run().paths("technologies")):
+        from archlint.engine.gate.configuration.base_settings import with_base_technologies
+
+        request = context.with_resource(with_base_technologies(request))
     request = complete(request, source, further, objective)
     if show_accepted:
         return _show_accepted(request, settings, color)

@@ -129,5 +129,6 @@ def _with_defaults(request: Request, source: str | None, further: tuple[str, ...
         from archlint.engine.gate.configuration.base_settings import with_base_settings
 
         context = click.get_current_context()
-        request = context.with_resource(with_base_settings(replace(request, setup_notes=(_NO_NEW_IGNORES,))))
+        notes = (_NO_NEW_IGNORES, *request.setup_notes)
+        request = context.with_resource(with_base_settings(replace(request, setup_notes=notes)))
     return with_gate_inputs(request, source, further, objective or _OBJECTIVE)

@@ -30,7 +30,10 @@ if TYPE_CHECKING:
 COMMAND_LINE = "command line"
 DEFAULT = "default"
 _CURRENT_KEYS = ("format", "output", "technologies", "prices")
-"""Keys that --new-since reads from today's configuration: they do not decide findings, or both sides share them."""
+"""Keys that --new-since reads from today's configuration: they do not decide findings, or both sides share them.
+
+`with_base_technologies` then replaces the technologies that the base knows.
+"""
 _ADDED_KEYS = ("block", "rules", "technologies", "prices", "exclude", "others", "require-plugins")
 """Keys whose lists add to those of a plugin."""
 _DECIDING_KEYS = ("fail-on", "block", "fail-on-not-judged", "baseline", "require-plugins")

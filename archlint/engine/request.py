@@ -25,6 +25,7 @@ if TYPE_CHECKING:
     from archlint.files.revision import Revision
     from archlint.importers.importing import Imported, SourceRequest
     from archlint.importers.selection.record import Choice
+    from archlint.manifest.text.reader import Document, OriginOverride
     from archlint.notes import Note
 
 
@@ -104,6 +105,8 @@ class Request:
     overrides_exclude: bool = False
     """Whether the command line keeps the configuration's `exclude` from applying."""
     technologies: tuple[Path, ...] = ()
+    added_technologies: tuple[str, ...] = ()
+    """The slugs of the technologies that only the head of a comparison defines."""
     prices: tuple[Path, ...] = ()
     other_paths: tuple[str, ...] = ()
     """The paths of `--others`. If there are none, the configurations name them."""
@@ -124,6 +127,8 @@ class Request:
     """As in `Document`."""
     first_manifests: tuple[str, ...] = ()
     """The manifests that a change adds. They describe what already runs, so a default must not make that a new risk."""
+    origin_overrides: tuple[OriginOverride, ...] = ()
+    """As in `Document`, for all manifests."""
     tree: Tree = DISK
     before: Tree | None = None
     """The files that the checks of changes compare `tree` with."""
@@ -162,6 +167,11 @@ class Request:
 
     def default_slo_of(self, manifest: str) -> str | None:
         return None if manifest in self.first_manifests else self.default_slo
+
+    def with_gate_settings(self, document: Document) -> Document:
+        """Return the document with the default SLO and the origins that the gate checks it with."""
+        overrides = tuple(override for override in self.origin_overrides if override.file == document.name)
+        return replace(document, default_slo=self.default_slo_of(document.name), origin_overrides=overrides)
 
     @property
     def touches_deployment_files(self) -> bool:

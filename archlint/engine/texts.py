@@ -131,9 +131,9 @@ def join_with_files(manifest: Loaded, request: Request) -> tuple[Loaded, JoinedM
     return joined, draft
 
 
-def read_document(source: Source, default_slo: str | None = None) -> Document:
+def read_document(source: Source) -> Document:
     """Parse a manifest. An exported live manifest is marked as a draft, because its unset fields are still unknown."""
-    document = replace(read(source.content, source.name), is_other=source.is_other, default_slo=default_slo)
+    document = replace(read(source.content, source.name), is_other=source.is_other)
     configured = document.extensions.get((DRAFTED,))
     if not isinstance(configured, list) or reads_files(document.data):
         return document
@@ -152,7 +152,7 @@ def _load_source(source: Source, request: Request, drafts: Drafts, overrides: Ov
     """Parse and validate one manifest. Join a live manifest with its files, and add the draft to `drafts`."""
     if source.is_other and overrides is None:
         return load_copy(source)
-    document = read_document(source, request.default_slo_of(source.name))
+    document = request.with_gate_settings(read_document(source))
     if not reads_files(document.data):
         loaded = load_document(document, overrides)
         return _with_live_answers_tried(loaded, request) if loaded.pasted else loaded

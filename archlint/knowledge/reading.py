@@ -189,6 +189,10 @@ class CatalogueFile:
         except (yaml.YAMLError, ValueError, RecursionError, TypeError) as error:
             raise _syntax_error(file, error, self._text) from error
 
+    @property
+    def data(self) -> Any:
+        return self._data
+
     def root(self) -> Record:
         """Return the record of a file that is a mapping."""
         return self.record(self._data, ())

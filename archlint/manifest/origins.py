@@ -106,6 +106,12 @@ def origins_of(document: Document) -> dict[Path, ValueOrigin]:
         for route in sorted(fields[ORIGINS], key=_exactness):
             for path in _paths_named(route, holder, data):
                 origins[path] = ValueOrigin(path, fields[ORIGINS][route])
+    for override in document.origin_overrides:
+        if value_at(data, override.holder) is ABSENT:  # a trial has removed the element
+            continue
+        for path in _paths_named(override.route, override.holder, data):
+            origins[path] = ValueOrigin(path, override.text)
+    origins = {path: origin for path, origin in origins.items() if origin.text}
 
     # A manifest that is merged with deployment files also gets the origins of their values.
     layers = document.layers

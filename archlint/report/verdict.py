@@ -84,10 +84,12 @@ def _environment_remark(report: Report) -> str:
 
 
 def _needs_review(report: Report) -> bool:
-    """Return whether a change documents a risk, or has edits of code that its author hasn't confirmed or cited."""
+    """Return whether a change documents a risk or a measurement, or has unconfirmed or uncited edits of code."""
     if report.since is None:
         return False
     if any(finding.severity >= WARNING for finding in report.since.documented):
+        return True
+    if any(edit.effect == "measured" for edit in report.since.named_edits):
         return True
     # A finding on code is worse than a note, so it needs a review even if it doesn't fail the run.
     has_finding = any(finding.code in report.codes_visiting(*CODE_SUBJECTS) for finding in report.unsuppressed)

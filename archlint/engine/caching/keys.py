@@ -32,7 +32,7 @@ def options_key(request: Request) -> str:
     ]
     knowledge = [(str(file), file.read_bytes()) for file in custom_files]
     used = sorted(request.others.used) if request.revision and request.others.copies else None
-    options = request.check_timeout, request.default_slo, request.first_manifests
+    options = request.check_timeout, request.default_slo, request.first_manifests, request.origin_overrides
     return digest((options, rules, request.technologies, knowledge, used, request.others.has_teams))
 
 

@@ -225,7 +225,7 @@ class _PartitionedRun:
         """Return the loaded manifest at this index. Each is loaded only once."""
         if index not in self._loaded:
             source = self._sources[index]
-            self._loaded[index] = load_document(read_document(source, self._request.default_slo_of(source.name)))
+            self._loaded[index] = load_document(self._request.with_gate_settings(read_document(source)))
         return self._loaded[index]
 
     @cached_property

@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     from archlint.engine.gate.snapshots.added_loads import JoinedSystems
     from archlint.engine.request import Request
     from archlint.files.revision import Difference
+    from archlint.manifest.text.reader import OriginOverride
 
 SnapshotChecker = Callable[[Sequence[Source], "Request", Admits], RevisionSnapshot]
 
@@ -61,11 +62,16 @@ def check_revisions(
     head_request = replace(head_request, drafts_before=tuple(base.drafts.items()))
     head = _check_with_added_loads((head_request, head_sources), joined, check_snapshot, admission.classify)
     pairing = ElementPairing(base, head)
-    if admission.follow(pairing.moved):
-        # An ignore that seemed new has only moved with its renamed subject, so check again with it applied.
-        head = _check_with_added_loads((head_request, list(head_sources)), joined, check_snapshot, admission.classify)
-        pairing = ElementPairing(base, head)
     edits = ClassifiedEdits(pairing, is_primary=context.is_primary)
+    # An ignore that seemed new may only have moved with its subject, and a new origin may have lowered a finding.
+    has_moved_ignores = admission.follow(pairing.moved)
+    if overrides := _origin_overrides(edits):
+        head_request = replace(head_request, origin_overrides=overrides)
+        trial_request = replace(trial_request, origin_overrides=overrides)
+        joined = _joined_systems(load_base, (head_request, head_sources))
+    if has_moved_ignores or overrides:
+        head = _check_with_added_loads((head_request, list(head_sources)), joined, check_snapshot, admission.classify)
+        edits = ClassifiedEdits(ElementPairing(base, head), is_primary=context.is_primary)
 
     # 4. The head shows which components and links are really new, so remove those from the documented base.
     added_components = documented_base.orphans - base.orphans - head.orphans
@@ -93,17 +99,28 @@ def check_revisions(
     return RevisionPair(context, edits, documented_base, check_base_with, check_head_with, copies, joined)
 
 
+def _origin_overrides(edits: ClassifiedEdits) -> tuple[OriginOverride, ...]:
+    head = edits.pairing.head
+    edited = set(head.sources).difference(edits.pairing.base.sources)
+    # Searching the text first avoids parsing and the import below in most runs.
+    if not any("origins" in decode(source.content)[0] for source in edited):
+        return ()
+    from archlint.engine.gate.diff.edited_origins import origin_overrides
+
+    return origin_overrides(edits)
+
+
 def _joined_systems(base_input: SnapshotInput, head_input: SnapshotInput) -> JoinedSystems | None:
     """Return the systems whose loads the change may raise, or None for a single system without a measured load."""
     request, sources = head_input
-    touched = (source for source in sources if source.name in request.others.touched)
+    touched = [source for source in (*base_input[1], *sources) if source.name in request.others.touched]
     # A measured load needs `origins`. Searching the text first avoids the import below in most runs.
     has_origins = any("origins" in decode(source.content)[0] for source in touched)
     if len(sources) < 2 and not has_origins:
         return None
     from archlint.engine.gate.snapshots.added_loads import JoinedSystems, may_be_measured
 
-    return JoinedSystems(base_input, head_input) if len(sources) > 1 or may_be_measured(sources[0]) else None
+    return JoinedSystems(base_input, head_input) if len(sources) > 1 or any(map(may_be_measured, touched)) else None
 
 
 def _check_with_added_loads(

@@ -139,8 +139,9 @@ def _compare_and_try_fixes(context: GateContext[Revision], engine: GateEngine) -
 def _with_tried_fixes(
     result: EnvironmentResult, context: GateContext[Revision], engine: GateEngine
 ) -> EnvironmentResult:
+    request = replace(context.request, origin_overrides=result.head.request.origin_overrides)
     report, documented = engine.try_fixes(
-        result.report, context.sources, context.request, result.head_report, result.summary.documented
+        result.report, context.sources, request, result.head_report, result.summary.documented
     )
     return replace(result, report=report, summary=result.summary._replace(documented=documented))
 

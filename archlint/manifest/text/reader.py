@@ -10,10 +10,19 @@ from archlint.manifest.text.decoding import decode
 from archlint.manifest.text.problems import Path, Place, Problem
 from archlint.manifest.text.short_forms import spelled_out
 from archlint.manifest.text.spans import Nodes, SpanIndex
-from archlint.records import dataclass, field, replace
+from archlint.records import NamedTuple, dataclass, field, replace
 
 if TYPE_CHECKING:
     from archlint.manifest.layers import Layers
+
+
+class OriginOverride(NamedTuple):
+    """The origin to use for the value at `route` below the element at `holder`. An empty `text` means none."""
+
+    file: str
+    holder: Path
+    route: str
+    text: str
 
 
 @dataclass(slots=True)
@@ -35,6 +44,8 @@ class Document:
     """Whether it belongs to another team, and so is read but not checked."""
     default_slo: str | None = None
     """In the gate: the availability, such as `99.9%`, of an entry point to which the manifest gives no SLO."""
+    origin_overrides: tuple[OriginOverride, ...] = ()
+    """In the gate: what takes the place of the origins that the change adds or edits."""
 
 
 def read(source: bytes, name: str) -> Document:

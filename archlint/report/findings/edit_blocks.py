@@ -215,7 +215,7 @@ class _Layout:
             yield Item(f"Also, not blocking: {self._in_one_sentence(not_blocking)}")
         if fixes.reverts:
             yield from (*caution_items, *fixes.of_lead())
-        yield from map(Item, dict.fromkeys((*_ways_out(blocking), *_refusals(blocking))))
+        yield from map(Item, dict.fromkeys(_refusals(blocking)))
         yield from fixes.acceptance_of_code()
         yield from acceptance_items(blocking, place)
 
@@ -291,10 +291,6 @@ def _in_one_unit(text: str) -> str:
 
     # Each number gets its shortest spelling, so 15.5/s is 930/m, which is hard to compare with 10/s.
     return _PER_MINUTE.sub(per_second, text) if _PER_SECOND.search(text) else text
-
-
-def _ways_out(findings: Iterable[ReportedFinding]) -> Iterator[str]:
-    return (f"{remark.text}." for finding in findings for remark in finding.remark_records if remark.is_way_out)
 
 
 def _refusals(findings: Iterable[ReportedFinding]) -> Iterator[str]:

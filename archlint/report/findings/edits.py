@@ -41,6 +41,7 @@ _EASED_SUMMARIES = {
     "time": ("duration", "lowered"),
     "availability": ("availability", "raised"),
     "harm": ("risk", "declared harmless"),
+    "access": ("write", "declared read-only"),
     "technology": ("technology", "no longer recognised"),
     "origin": ("value", "marked as uncertain"),
     "coverage": ("manifest", "unlinked from deployment files"),

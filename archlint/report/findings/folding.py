@@ -214,7 +214,7 @@ def changed_values(finding: ReportedFinding) -> str:
 
 def needed_remarks(finding: ReportedFinding) -> list[str]:
     """Return the sentences that a short form of the finding must keep, such as a doubt."""
-    return [f"{remark.text}." for remark in finding.remark_records if not remark.is_detail and not remark.is_way_out]
+    return [f"{remark.text}." for remark in finding.remark_records if not remark.is_detail]
 
 
 def affected_sentences(findings: Iterable[ReportedFinding]) -> list[str]:

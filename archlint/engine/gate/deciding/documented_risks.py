@@ -2,24 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from functools import cache, cached_property
 from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.engine.findings.results import FindingRemark, with_first_remarks, with_remarks
-from archlint.engine.gate.diff.declared_values import (
-    as_base_rewrites,
-    newly_declared_links,
-    newly_declared_values,
-    newly_set_fields,
-)
+from archlint.engine.gate.diff.declared_values import as_base_rewrites, newly_declared_links, newly_declared_values
 from archlint.engine.gate.diff.fields import ChangedField, rollback_of
 from archlint.engine.gate.matching.findings import FindingMatches
 from archlint.engine.running.worse import has_worsened
 from archlint.phrases import listed
 from archlint.plugin import WARNING
-from archlint.production.blind_spots import how_to_paste
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -28,7 +21,6 @@ if TYPE_CHECKING:
     from archlint.engine.gate.revision_pair import RevisionPair
     from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
 
-_ATTEMPTS = ("retries", "attempts")
 _MAX_PEAK_GROWTH = 2
 
 
@@ -81,11 +73,7 @@ class DocumentedRisks:
         return [value for value, co_edited_file in self._co_edited_files.get(pair, {}).items() if not co_edited_file]
 
     def explained(self, finding: ReportedFinding) -> ReportedFinding:
-        """Return a blocking finding with a remark on why the newly set values behind it aren't documentation."""
-        return self._with_origin_advice(self._with_accompanying_files(finding))
-
-    def _with_accompanying_files(self, finding: ReportedFinding) -> ReportedFinding:
-        """Add a remark if the finding would count as documented, but for related edits of code or settings."""
+        """Return a blocking finding with a remark if only related edits keep it from being documentation."""
         pairs = filter(self._may_document, self._changes)
         files = {value: file for pair in pairs for value, file in self._co_edited_files[pair].items() if file}
         if not files or not self._existed_with((*self._documenting_values, *files), finding):
@@ -93,22 +81,6 @@ class DocumentedRisks:
         names = listed(sorted(set(files.values())))
         remark = f"This doesn't count as documentation, because the change also edits what decides it, in {names}"
         return with_remarks(finding, FindingRemark(remark))
-
-    def _with_origin_advice(self, finding: ReportedFinding) -> ReportedFinding:
-        """Add advice to declare new retries as `measured`, if that would make the finding count as already existing."""
-        lines = {(edit.file, edit.line) for edit in finding.edits}
-        attempts = self._new_retry_attempts
-        causes = [value for value in attempts if value.either.snapshot.line_of(value.either.path) in lines]
-        if not causes:
-            return finding
-        would_be_documented = self._existed_with((*self._documenting_values, *attempts), finding)
-        if not would_be_documented:
-            return finding
-        from archlint.engine.gate.diff.origin_lines import measured_origin_lines
-
-        origins = measured_origin_lines(causes, self._request.today)
-        advice = f"If production already retries this way, {how_to_paste(origins)}"
-        return with_remarks(finding, FindingRemark(advice, is_way_out=True))
 
     @cached_property
     def _documenting_values(self) -> tuple[ChangedField, ...]:
@@ -149,14 +121,6 @@ class DocumentedRisks:
         """
         return pair.head_draft is not None or self._request.allow_new_ignores
 
-    @cached_property
-    def _new_retry_attempts(self) -> tuple[ChangedField, ...]:
-        """Return the `retries.attempts` values that are set for the first time, but don't count as documentation."""
-        fields = (field for changes in self._changes.values() for field in newly_set_fields(changes))
-        return tuple(
-            value for field in fields for value in _attempts_in(field) if value not in self._documenting_values
-        )
-
     def _existed_with(self, values: tuple[ChangedField, ...], finding: ReportedFinding) -> bool:
         """Return whether the base revision has the finding once these values are written into it."""
         # A finding without harm is a mistake in the manifest, which production can't have had.
@@ -178,11 +142,3 @@ def _is_updated_peak(field: ChangedField) -> bool:
         return False
     # Rates per second are rounded, so `400/min` is slightly more than twice `200/min`.
     return 0 < base < head and not exceeds(head, _MAX_PEAK_GROWTH * base)
-
-
-def _attempts_in(field: ChangedField) -> Iterator[ChangedField]:
-    """Yield the numeric `retries.attempts` values in a field that the manifest sets, and no deployment file."""
-    for value in field.leaves():
-        is_declared = value.head is not None and not value.head.snapshot.is_drafted(value.head.path)
-        if is_declared and value.route[-2:] == _ATTEMPTS and value.either.is_number:
-            yield value

@@ -33,9 +33,6 @@ class AccompanyingEdits:
 
     def file_changed_with(self, field: FieldValue) -> str:
         """Return the file in which code or a setting behind the newly set field changes, or "" if there is none."""
-        # A measurement describes production as it already runs, whatever else the change edits.
-        if field.origin is not None and field.origin.is_measured:
-            return ""
         return next(self._files_of_code(field), "") or next(self._files_of_settings(field), "")
 
     def _files_of_code(self, field: FieldValue) -> Iterator[str]:

@@ -5,40 +5,31 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import cached_property
 
+from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.technology import does, known_technology
 from archlint.engine.findings.fingerprint import COMPONENT, Route
-from archlint.engine.gate.diff.effects import MEASURABLE, EditEffect, effect_of, safeguards_in
+from archlint.engine.gate.diff.effects import EditEffect, effect_of, is_observed, safeguards_in
 from archlint.engine.gate.diff.fields import ChangedField
 from archlint.engine.gate.diff.owners import owner_of
 from archlint.engine.gate.matching.elements import ElementId, references_in
 from archlint.engine.gate.snapshots.rewriting import FieldLocation
 from archlint.engine.gate.snapshots.system_snapshot import canonical_technology
-from archlint.engine.gate.snapshots.values import element_at
+from archlint.engine.gate.snapshots.values import FieldValue, element_at
 from archlint.manifest.field_paths import key_route
-from archlint.manifest.text.tree import value_at
+from archlint.manifest.text.tree import ABSENT, value_at
+from archlint.manifest.units import parse_quantity
 from archlint.system.elements import Component, stated
 
 
 def is_measurement(change: ChangedField) -> bool:
-    """Return whether the new value is a measurable number with a new `measured` origin."""
+    """Return whether a new `measured` origin updates an observed value, or confirms a number that stays the same."""
     base = change.base
     head = change.head
     if head is None or head.origin is None or not head.origin.is_measured:
         return False
     if base is not None and base.origin is not None and base.origin.text == head.origin.text:
         return False
-    return is_measurable(change)
-
-
-def is_measurable(change: ChangedField) -> bool:
-    """Return whether the new value is a number that can be measured. An SLO can't."""
-    if change.head is None or not change.head.is_number:
-        return False
-    effect = effect_of(change) if change.has_other_value else None
-    if effect is not None and effect.kind == "eased":
-        # The name says what the edit relaxes, such as a load, a capacity or an SLO.
-        return effect.name in MEASURABLE
-    return True
+    return is_observed(change) or (head.is_number and not change.has_other_value)
 
 
 def is_brought_by_technology(change: ChangedField) -> bool:
@@ -68,8 +59,25 @@ def _is_newly_doubted(change: ChangedField) -> bool:
     return is_assumed and not was_assumed
 
 
+def _undercuts_inherited_slo(change: ChangedField) -> bool:
+    """Return whether a first `slo` is lower than the one that applied without it: the system's or the gate's."""
+    if change.base is not None or change.head is None or change.base_location is None:
+        return False
+    if owner_of(change.head.path).keys != ("slo",) or change.head.path[0] not in ("system", "flows", "services"):
+        return False
+    base = change.base_location.snapshot
+    inherited = value_at(base.merged, ("system", "slo", "availability"))
+    if inherited is ABSENT:
+        inherited = base.document.default_slo
+    availability = change.head.inner.get("availability")
+    if inherited is None or availability is None or not isinstance(availability.value, int | float):
+        return False
+    return exceeds(parse_quantity(inherited, "fraction"), availability.value)
+
+
 class EditClassifier:
-    def __init__(self, changes: Sequence[ChangedField]) -> None:
+    def __init__(self, changes: Sequence[ChangedField], added_technologies: Sequence[str]) -> None:
+        self._added_technologies = added_technologies
         self._changes = {change.route: change for change in changes}
 
     def effect_of(self, change: ChangedField) -> EditEffect | None:
@@ -80,11 +88,26 @@ class EditClassifier:
             return EditEffect("deleted") if is_fact else None
         if any(map(is_measurement, change.leaves())):
             return EditEffect("measured")
+        if self._loses_known_technology(change):
+            return EditEffect("eased", "technology")
+        if _undercuts_inherited_slo(change):
+            return EditEffect("eased", "objective")
         effect = effect_of(change) if change.has_other_value else None
         if effect is None:
-            # A less certain origin relaxes the checks too, even if the value stays.
+            # A less certain origin relaxes the checks of later changes, even if the value stays.
             return EditEffect("eased", "origin") if _is_newly_doubted(change) else None
         return self._effect_in_context(change, effect)
+
+    def _loses_known_technology(self, change: ChangedField) -> bool:
+        """Return whether a known technology gives way to an unknown one, or to one that only the change defines."""
+        if change.route[2:] != ("technology",) or change.base is None or change.head is None:
+            return False
+        return self._is_known_to_base(change.base) and not self._is_known_to_base(change.head)
+
+    def _is_known_to_base(self, field: FieldValue) -> bool:
+        component = element_at(field.snapshot, field.path[:2])
+        technology = known_technology(component) if isinstance(component, Component) else None
+        return technology is not None and technology.slug not in self._added_technologies
 
     def _effect_in_context(self, change: ChangedField, effect: EditEffect) -> EditEffect | None:
         """Return the field's usual effect, or a milder one or None if the rest of the change explains the edit."""

@@ -71,7 +71,9 @@ class ClassifiedEdit:
             return False
         is_deleted = change.base is not None and change.head is None and self.effect is not None
         can_be_put_back = change.base_location is not None and change.head_location is not None
-        return (is_deleted or self.has_effect("eased")) and can_be_put_back
+        # The head is checked without its new origins, so they hide nothing.
+        is_relaxed = self.has_effect("eased") and self.effect != EditEffect("eased", "origin")
+        return (is_deleted or is_relaxed) and can_be_put_back
 
 
 class ClassifiedEdits:
@@ -174,11 +176,15 @@ class ClassifiedEdits:
         """Return the rewrites that copy each newly measured value into the base revision."""
         rewrites = []
         for pair in self.pairs_with_edited_manifest:
-            for edit in self.of(pair):
-                for value in filter(is_measurement, edit.change.leaves()):
-                    head = value.head
-                    if value.base_location and head and head.origin:
-                        rewrites.append(Rewrite(value.base_location, head.data, head.origin.text))
+            values = [value for change in self.diff(pair) for value in change.leaves() if is_measurement(value)]
+            if not values:
+                continue
+            from archlint.engine.gate.diff.declared_values import of_unreplaced_elements
+
+            for value in of_unreplaced_elements(values, self.diff(pair)):
+                head = value.head
+                if value.base_location and head and head.origin:
+                    rewrites.append(Rewrite(value.base_location, head.data, head.origin.text))
         return rewrites
 
     def base_values(self, worst: Sequence[ClassifiedEdit] = ()) -> list[Rewrite]:
@@ -224,8 +230,10 @@ class ClassifiedEdits:
     def _classify_edits(self, pair: SystemPair) -> list[ClassifiedEdit]:
         """Return a system's edits with their effects, including what is lost when work moves to another element."""
         changes = self.diff(pair)
-        classifier = EditClassifier(changes)
+        classifier = EditClassifier(changes, self.pairing.head.request.added_technologies)
         edits = [ClassifiedEdit(pair, change, classifier.effect_of(change), _is_declared(change)) for change in changes]
+        if pair.head_draft is not None and not self.pairing.head.request.allow_new_ignores:
+            edits += _goals_of_added_elements(pair, changes, classifier)
         # List each field once, even if its element takes over from several others. Full successors take precedence.
         named = {edit.change.route for edit in edits if edit.effect}
         for successor in sorted(self.successors, key=lambda successor: not successor.is_full):
@@ -300,6 +308,20 @@ def _removes_link_for(edit: ClassifiedEdit, flow: ElementId) -> bool:
     return any(target == flow for _, target in references_in(link.data, link.snapshot))
 
 
+def _goals_of_added_elements(
+    pair: SystemPair, changes: Sequence[ChangedField], classifier: EditClassifier
+) -> Iterator[ClassifiedEdit]:
+    """Yield an edit for each low `tier` or `slo` on an added component or flow. Like an ignore, it accepts a risk."""
+    for change in changes:
+        if change.base is not None or change.head is None or not change.head.is_whole:
+            continue
+        for key in filter(change.head.inner.__contains__, ("tier", "slo")):
+            goal = change.inside(key, None, change.head.inner[key])
+            effect = classifier.effect_of(goal)
+            if effect is not None and _is_declared(goal):
+                yield ClassifiedEdit(pair, goal, effect, is_declared=True)
+
+
 def _lost_in(
     successor: Successor, pair: SystemPair, system_changes: Sequence[ChangedField]
 ) -> Iterator[ClassifiedEdit]:
@@ -308,7 +330,7 @@ def _lost_in(
     If that element is a full successor, also yield the other differences that have an effect.
     """
     changes = differences_from(successor, pair)
-    classifier = EditClassifier([*system_changes, *changes])
+    classifier = EditClassifier([*system_changes, *changes], pair.pairing.head.request.added_technologies)
     former_owner = label_of(owner_of(successor.base.path), successor.base.snapshot, is_quoted=True)
     for change in changes:
         effect = classifier.effect_of(change)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import Route, route_steps
@@ -33,7 +33,7 @@ _NAMES_OF_PARTITION_KEY = (("partition_key",), ("partition_key", "name"), ("key"
 
 def newly_declared_values(changes: Sequence[ChangedField], pairing: ElementPairing) -> Iterator[ChangedField]:
     """Yield the newly declared values, which only describe what exists, given all edits of a system."""
-    for change in newly_set_fields(changes):
+    for change in of_unreplaced_elements(filter(_is_newly_set, changes), changes):
         if not (_names_new_element(change, pairing) or _replaces_a_number(change)):
             yield from _newly_declared_in(change)
     for link in changes:
@@ -149,13 +149,13 @@ def with_other_key(change: ChangedField) -> Element | None:
     return component if component and component.system is snapshot.system else None
 
 
-def newly_set_fields(changes: Sequence[ChangedField]) -> Iterator[ChangedField]:
-    """Yield the fields that are set for the first time, on an element or link that stays the same."""
+def of_unreplaced_elements(values: Iterable[ChangedField], changes: Sequence[ChangedField]) -> Iterator[ChangedField]:
+    """Yield the values whose element or link stays the same, given all edits of a system."""
     replaced = replaced_routes(changes)
-    for change in filter(_is_newly_set, changes):
-        subjects = (change.route, *elements_near(change))
+    for value in values:
+        subjects = (value.route, *elements_near(value))
         if not any(subject[: len(route)] == route for subject in subjects for route in replaced):
-            yield change
+            yield value
 
 
 def _is_newly_set(change: ChangedField) -> bool:

@@ -6,7 +6,6 @@ from collections.abc import Iterator
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
-from archlint.analysis.technology import known_technology
 from archlint.engine.gate.diff.fields import SETTINGS, ChangedField
 from archlint.engine.gate.diff.owners import owner_of
 from archlint.engine.gate.snapshots.values import FieldValue, as_text, element_at
@@ -19,8 +18,8 @@ from archlint.system.elements import Component
 if TYPE_CHECKING:
     from archlint.engine.findings.listed_edits import EffectKind
 
-MEASURABLE = ("load", "capacity", "time", "availability")
-"""The kinds of relaxed value that a measurement can justify. An SLO isn't one of them."""
+_LOOK_UPS = ("change", "strained", "unasked", "fact", "observed")
+"""The kinds of row that answer other questions about an edit, and aren't reported."""
 _NOT_SET = "-"
 _WORST_VALUES = {"0": 0, "1": 1, "off": False}
 _SET = "set"
@@ -55,15 +54,13 @@ def effect_of(change: ChangedField) -> EditEffect | None:
     kind, keys = _owner_and_keys(change)
     if keys[:1] == (SETTINGS,):
         return _effect_of_setting(change, keys[1:])
-    if keys == ("technology",) and _becomes_unknown(change):
-        return EditEffect("eased", "technology")
     if change.base is not None and change.head is None:
         return _effect_of_deletion(change.base, kind, keys)
     rows: list[_EffectRow] = []
     for inner_keys, base, head in _values_compared(change):
         rows += _fitting_rows(kind, (*keys, *inner_keys), base, head)
-    # Rows sort by position, and the first wins. The kinds left out serve other look-ups, and aren't reported.
-    row = min((row for row in rows if row.kind not in ("change", "strained", "unasked", "fact")), default=None)
+    # Rows sort by position, and the first wins.
+    row = min((row for row in rows if row.kind not in _LOOK_UPS), default=None)
     return EditEffect(row.kind, row.name) if row else None
 
 
@@ -107,11 +104,21 @@ def is_fact(change: ChangedField) -> bool:
     head = change.head
     if head is None or head.is_whole:
         return False
-    kind, keys = _owner_and_keys(change)
-    is_observed = any(row.kind == "fact" for length in range(len(keys)) for row in _rows_for(kind, keys[: length + 1]))
-    if is_observed or (head.origin is not None and head.origin.is_measured):
+    is_measured = head.origin is not None and head.origin.is_measured
+    if _is_inside_row("fact", change) or (is_measured and is_observed(change)):
         return True
     return change.base is None and not is_never_documentation(change)
+
+
+def is_observed(change: ChangedField) -> bool:
+    """Return whether the new value is a load, latency or size, which a team measures and doesn't configure."""
+    return change.head is not None and change.head.is_number and _is_inside_row("observed", change)
+
+
+def _is_inside_row(row_kind: str, change: ChangedField) -> bool:
+    """Return whether a row of this kind lists the edited field, or a mapping around it."""
+    kind, keys = _owner_and_keys(change)
+    return any(row.kind == row_kind for length in range(len(keys)) for row in _rows_for(kind, keys[: length + 1]))
 
 
 def may_raise_questions(change: ChangedField) -> bool:
@@ -181,32 +188,32 @@ def _worst_value(row: _EffectRow, field: FieldValue) -> Any:
     return _WORST_VALUES.get(row.worst, row.worst)
 
 
-def _becomes_unknown(change: ChangedField) -> bool:
-    """Return whether a technology that archlint knows gives way to one that it does not know."""
-    if change.base is None or change.head is None:
-        return False
-    return _is_known_technology(change.base) and not _is_known_technology(change.head)
-
-
-def _is_known_technology(field: FieldValue) -> bool:
-    component = element_at(field.snapshot, field.path[:2])
-    return isinstance(component, Component) and known_technology(component) is not None
-
-
 def _effect_of_setting(change: ChangedField, keys: tuple[str, ...]) -> EditEffect | None:
     """Return a setting's effect according to the tables for deployment files. A deleted setting's value is unknown."""
-    if change.base is None:
-        return None
     from archlint.production.safeguards import cut_of, level_of_text, weakened_safeguard
 
-    base = level_of_text(as_text(change.base.data))
+    base = level_of_text(as_text(change.base.data) if change.base else _default_of_setting(change))
     head = level_of_text(as_text(change.head.data)) if change.head else None
     if safeguard := weakened_safeguard(keys, base, head):
         return EditEffect("weakened", safeguard)
     if head is None:
         return EditEffect("deleted")
-    cut = cut_of(keys, base, head)
+    # A default has its own unit, so it can't be compared with a size or a duration.
+    cut = cut_of(keys, base, head) if change.base else None
     return EditEffect("cut", cut) if cut else None
+
+
+def _default_of_setting(change: ChangedField) -> str:
+    """Return the default of the base's technology that a first setting overrides, or "unset" if none is known."""
+    from archlint.analysis.precautions.state import current_value, table_field
+    from archlint.production.safeguards import UNSET
+
+    location = change.base_location or change.location
+    owner = owner_of(location.path)
+    component = element_at(location.snapshot, owner.path)
+    if not isinstance(component, Component):
+        return UNSET
+    return current_value(component, component, table_field(owner.keys, component))
 
 
 def _level(field: FieldValue | None) -> Any:

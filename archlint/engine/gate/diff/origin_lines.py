@@ -6,8 +6,7 @@ import datetime
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
-from archlint.engine.gate.diff.classification import is_measurable
-from archlint.engine.gate.diff.effects import MEASURABLE
+from archlint.engine.gate.diff.effects import is_observed
 from archlint.manifest.origins import place_of_origin
 from archlint.manifest.pasted.origin_lines import origin_line
 from archlint.production.blind_spots import OriginsLine
@@ -19,8 +18,8 @@ if TYPE_CHECKING:
 
 def measurable_values(*edits: ClassifiedEdit) -> list[ChangedField]:
     """Return the relaxed values that a new `measured` origin would justify."""
-    relaxed = (edit for edit in edits if edit.effect and edit.effect.name in MEASURABLE)
-    return [value for edit in relaxed for value in edit.change.leaves() if is_measurable(value)]
+    relaxed = (edit for edit in edits if edit.has_effect("eased"))
+    return [value for edit in relaxed for value in edit.change.leaves() if is_observed(value)]
 
 
 def measured_origin_lines(values: Iterable[ChangedField], today: datetime.date) -> tuple[OriginsLine, ...]:

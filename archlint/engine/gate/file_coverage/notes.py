@@ -14,7 +14,6 @@ from archlint.engine.request import Request
 from archlint.files.discovery import Source, shown_path
 from archlint.files.old_manifests import old_manifests
 from archlint.files.revision import Revision
-from archlint.files.tree import DISK
 from archlint.manifest.loading import load
 from archlint.notes import SETUP, Note
 from archlint.phrases import first_few
@@ -31,7 +30,7 @@ _MAX_NAMED_FILES = 3
 
 
 def gate_notes(context: GateContext[Revision], report: Report, policy: Sequence[str]) -> Iterator[str]:
-    """Yield notes on a missing first commit, a changed configuration or technology, and manifests that are gone.
+    """Yield notes on a missing first commit, a changed configuration, and manifests that are gone.
 
     `policy` is the result of `changed_policy`.
     """
@@ -44,7 +43,6 @@ def gate_notes(context: GateContext[Revision], report: Report, policy: Sequence[
     if changed := [*from_base, *_changed_files(revision, [request.baseline] if request.baseline else [])]:
         names = ", ".join(shown_path(path) for path in changed)
         yield f"{names} changed since {revision.name}, but the old version applies until this is merged"
-    yield from _changed_technologies(revision, request)
     if request.stand_in is None:
         for manifest in vanished_manifests(context, report):
             yield f"{manifest.name} was checked at {revision.name} but is no longer checked"
@@ -92,18 +90,6 @@ def _is_installed(path: str, revision: Revision, request: Request) -> bool:
     files = request.configurations.of_run().files if request.configurations else ()
     folders = tuple(os.path.join(os.path.dirname(file.path), "") for file in files if file.plugin)
     return path.startswith(folders) and not revision.is_file(path)
-
-
-def _changed_technologies(revision: Revision, request: Request) -> Iterator[str]:
-    """Yield a note if a custom technology file has changed.
-
-    Both revisions are checked with the current values, so no finding shows such a change.
-    """
-    files = [str(file) for folder in request.technologies for file in sorted(folder.glob("*.yaml"))]
-    local_files = (file for file in files if not _is_installed(file, revision, request))
-    changed = [shown_path(file) for file in local_files if _content(file, DISK) != _content(file, revision)]
-    if changed:
-        yield f"{', '.join(changed)} changed since {revision.name}, and the comparison uses the new values"
 
 
 def vanished_manifests(context: GateContext[Revision], report: Report) -> Iterator[Source]:

@@ -24,6 +24,7 @@ from archlint.manifest.text.tree import value_at
 from archlint.production.identity import Address
 from archlint.production.traffic import Switch, TrafficChange
 from archlint.records import replace
+from archlint.system.build import COMPONENT_SECTIONS
 
 if TYPE_CHECKING:
     from archlint.engine.gate.matching.drafts import DraftPair
@@ -330,8 +331,9 @@ class ElementPairing:
 
 def _as_written(snapshot: SystemSnapshot, path: Path) -> str:
     """Return an element's data and origins as text, so that 1 and true compare as different."""
-    # A topic's origins are on its broker.
-    origins = value_at(snapshot.merged, (*path[:2], "origins")) if len(path) > 2 else None
+    # A topic's origins are on its broker. Those of the system name the values of sections such as `changes`.
+    holder = path[:2] if path[0] in (*COMPONENT_SECTIONS, "flows") else ("system",)
+    origins = value_at(snapshot.merged, (*holder, "origins"))
     return repr((value_at(snapshot.merged, path), origins))
 
 

@@ -114,7 +114,8 @@ class JoinedSystems:
         """Return the systems with the change's extra load added, or None if no declared load can be raised."""
         touched = self._request.others.touched
         # If only one manifest is edited, its own loads are only raised if they were measured.
-        candidates = (source for source in self._sources if touched != {source.name} or may_be_measured(source))
+        measured = {source.name for source in (*self._base_input[1], *self._sources) if may_be_measured(source)}
+        candidates = (source for source in self._sources if touched != {source.name} or source.name in measured)
         # A text search is enough to skip the linking when no manifest declares a load.
         if not any(_LOAD_KEY.search(decode(source.content)[0]) for source in candidates):
             return None
@@ -146,7 +147,7 @@ class JoinedSystems:
             added = arriving.get(key, 0.0) - base_arriving
             if added > 0 and not self._is_sent_to_by_others(component):
                 # The extra traffic comes from the component's own system, which only raises a measured load.
-                if not was_measured(component, f"load.{load_field}"):
+                if key not in self._measured_in_base and not was_measured(component, f"load.{load_field}"):
                     continue
                 # Up to the measured load, editing the callers only documents existing traffic.
                 added = min(added, arriving[key] - declared)
@@ -159,6 +160,11 @@ class JoinedSystems:
         """Return whether requests reach the component from another system that the change touches."""
         systems = {sender.system for sender in senders(component)} - {component.system}
         return any(system.document.name in self._request.others.touched for system in systems)
+
+    @cached_property
+    def _measured_in_base(self) -> set[_LoadField]:
+        """Return the loads that the base gives as measured. Editing their origins doesn't hide the added traffic."""
+        return {key for key, component, _ in _declared_loads(self.base) if was_measured(component, f"load.{key[-1]}")}
 
     @cached_property
     def _base_loads(self) -> dict[_LoadField, tuple[float, float]]:

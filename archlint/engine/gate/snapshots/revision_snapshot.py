@@ -127,7 +127,7 @@ class RevisionSnapshot:
         return SystemSnapshot(document, draft, is_written, self._link)
 
     def _read(self, source: Source) -> Document:
-        return replace(read(source.content, source.name), default_slo=self.request.default_slo_of(source.name))
+        return self.request.with_gate_settings(read(source.content, source.name))
 
     @cached_property
     def _written_by_name(self) -> dict[str, Source]:

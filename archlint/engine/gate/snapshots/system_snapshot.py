@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 from archlint.analysis.technology import running
 from archlint.engine.reporting.building import system_name_in
 from archlint.manifest.defaults import merge_defaults, supplied_by
+from archlint.records import replace
 from archlint.system.build import COMPONENT_SECTIONS
 
 if TYPE_CHECKING:
@@ -94,12 +95,13 @@ class SystemSnapshot:
 
     @cached_property
     def origins(self) -> Mapping[Path, ValueOrigin]:
-        """Return the origins that the manifest gives to its own values."""
+        """Return the origins that the manifest gives to its own values, as they are written."""
         if "origins" not in self.document.text or self.system is None:
             return {}
         from archlint.manifest.origins import origins_of
 
-        return {path: origin for path, origin in origins_of(self.document).items() if not self.is_drafted(path)}
+        written = origins_of(replace(self.document, origin_overrides=()))
+        return {path: origin for path, origin in written.items() if not self.is_drafted(path)}
 
 
 def canonical_technology(component: Component) -> str:
