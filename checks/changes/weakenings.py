@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+import re
 from collections.abc import Iterable, Iterator
 
 from archlint.checks.changes import guarded
@@ -214,8 +215,26 @@ def _weakenings_among(address: Address, changed: Iterable[ValueEdit], *, knows_d
         safeguard = weakened_safeguard((type_of(address), *value.keys), before, after)
         if safeguard is None or (before, after) == (UNSET, None):
             continue
+        if before == UNSET and after in _defaults_of_technology(value):  # it only spells out a weak default
+            continue
         if after in (NONE, None) and safeguard in added:  # another key provides it now
             continue
         if safeguard == "copies" and guarded.has_autoscaling(value.section):  # the autoscaler overrules the count
             continue
         yield Weakening(safeguard, address, value, is_certain=None not in (before, after))
+
+
+def _defaults_of_technology(setting: ValueEdit) -> set[str]:
+    """Return the catalogue's defaults for a setting of the technology that the nearest image or family names."""
+    from archlint.knowledge.catalogue import catalogue_with
+
+    catalogue = catalogue_with()
+    # The family of a parameter group has its version attached, as in `mariadb10.11`.
+    source = re.sub(r"\d", " ", (setting.nearest("image") or setting.nearest("family")).text() or "")
+    technologies = filter(None, map(catalogue.technology, catalogue.names_in(source)))
+    return {
+        level_of_text(guarantee.default)
+        for technology in technologies
+        for guarantee in technology.guarantees
+        if guarantee.key and guarantee.default and path_of(setting.keys).endswith(path_of([guarantee.key]))
+    }

@@ -385,12 +385,12 @@ def test_a_fork_cannot_waive_a_finding(archlint, fork):
         {"archlint.toml": 'technologies = "own"', "own/kinesis.yaml": WITH_LIMITS},
     ],
 )
-def test_a_fork_cannot_remove_a_limit(in_base, archlint, fork):
+def test_a_change_cannot_remove_a_limit(in_base, archlint, fork):
     commit({"archlint.yaml": KINESIS, **in_base})
     harmful = KINESIS.replace("partitions: 8", "partitions: 1")
     on_branch({"archlint.yaml": harmful, "archlint.toml": 'technologies = "own"', "own/kinesis.yaml": WITHOUT_LIMITS})
     assert ("LIM170", "archlint.yaml") in blocked(archlint)
-    assert ("LIM170", "archlint.yaml") not in blocked(archlint, "--allow-new-ignores")
+    assert ("LIM170", "archlint.yaml") in blocked(archlint, "--allow-new-ignores")
 
 
 def test_a_fork_is_checked_with_the_technologies_of_the_base(archlint, fork):

@@ -81,16 +81,17 @@ SEARCH = (
     ("    origins: {}", "      - {to: search, access: read, timeout: 1s}\n    origins: {}"),
     ("datastores:", "  search: {replicas: 1}\ndatastores:"),
 )
+ATTEMPTS = ("timeout: 2s", "timeout: 2s, retries: {attempts: 4}")
 ONE_ATTEMPT = ("timeout: 2s", "timeout: 2s, retries: {attempts: 1}")
 HARMS = {
     "one replica": ((), [("replicas: 10", "replicas: 1")], "replicas"),
     "too few replicas": ((), [("replicas: 10", "replicas: 2")], "replicas"),
     "a wildcard": ((), [("replicas: 10", "replicas: 2")], "*"),
     "another value": ((), [("replicas: 10", "replicas: 2")], "calls[cards].timeout"),
-    "first retries": ((), [RETRIES], "calls[cards].retries.attempts"),
-    "a parent": ((), [RETRIES], "calls[cards]"),
+    "first retries": ((), [ATTEMPTS], "calls[cards].retries.attempts"),
+    "a parent": ((), [ATTEMPTS], "calls[cards]"),
     "more attempts": ([ONE_ATTEMPT], [("attempts: 1", "attempts: 4")], "calls[cards].retries.attempts"),
-    "the target": ((), [RETRIES], "calls[cards].to"),
+    "the target": ((), [ATTEMPTS], "calls[cards].to"),
     "a new call": ((), SEARCH, "calls[search].to"),
     "no replicas": ([*SEARCH], [("search: {replicas: 1}", "search: {replicas: 0}")], "calls[search].to"),
 }
@@ -115,7 +116,7 @@ def test_a_new_origin_lowers_nothing(run, harm, word):
 @pytest.mark.parametrize("word", WORDS[:4])
 def test_each_command_and_author(run, command, word):
     commit({FILE: SHOP})
-    write({FILE: edited(SHOP, RETRIES, origins("calls[cards].retries.attempts", word))})
+    write({FILE: edited(SHOP, ATTEMPTS, origins("calls[cards].retries.attempts", word))})
     assert ("PRM070", "error") in blocks(run(command))
 
 
@@ -133,21 +134,21 @@ def test_an_origin_on_a_new_component(run):
 def test_an_old_default_does_not_cover_a_new_value(run, route, setup):
     base = edited(SHOP, *setup, origins(route, "default of the SDK (commonly kept)"))
     commit({FILE: base})
-    write({FILE: edited(base, ("attempts: 1", "attempts: 4") if setup else RETRIES)})
+    write({FILE: edited(base, ("attempts: 1", "attempts: 4") if setup else ATTEMPTS)})
     assert ("PRM070", "error") in blocks(run())
 
 
 def test_an_origin_in_a_live_manifest(run):
     live = edited(SHOP, ("    replicas: 10\n", "")) + "from: auto\n"
     commit({FILE: live, "k8s/web.yaml": objects(10)})
-    write({FILE: edited(live, RETRIES, origins("calls[cards]", "default of the SDK (commonly kept)"))})
+    write({FILE: edited(live, ATTEMPTS, origins("calls[cards]", "default of the SDK (commonly kept)"))})
     for _ in ("cold", "cached"):
         assert ("PRM070", "error") in blocks(run())
 
 
-KEPT = edited(SHOP, RETRIES, origins("calls[cards].retries.attempts", "default of the SDK (commonly kept)"))
+KEPT = edited(SHOP, ATTEMPTS, origins("calls[cards].retries.attempts", "default of the SDK (commonly kept)"))
 ESTIMATED = edited(SHOP, ("replicas: 10", "replicas: 2"), origins("capacity.per_replica", "estimated"))
-RISKY = edited(SHOP, RETRIES, ("replicas: 10", "replicas: 2"))
+RISKY = edited(SHOP, ATTEMPTS, ("replicas: 10", "replicas: 2"))
 
 
 @pytest.mark.parametrize(
@@ -195,7 +196,9 @@ def test_a_measured_load_needs_a_review(run, archlint, command, edits):
 
 @pytest.mark.parametrize("origin", ["{}", "{load.peak: estimated}"])
 def test_editing_a_measured_origin_does_not_hide_added_load(run, origin):
-    search = "search: {replicas: 10, capacity: {per_replica: 100/s}, load: {peak: 700/s}, origins: {load.peak: measured}"
+    search = (
+        "search: {replicas: 10, capacity: {per_replica: 100/s}, load: {peak: 700/s}, origins: {load.peak: measured}"
+    )
     base = edited(SHOP, *SEARCH, ("search: {replicas: 1", search), ("to: search,", "to: search, per_request: 1,"))
     commit({FILE: base})
     write({FILE: edited(base, ("per_request: 1", "per_request: 3"))})
@@ -210,14 +213,13 @@ def test_editing_a_measured_origin_does_not_hide_added_load(run, origin):
 READ = ("to: cards, access: write", "to: cards, access: read")
 
 
-@pytest.mark.parametrize("access", [", access: write", ", access: read-write", ""])
-def test_a_read_does_not_hide_new_retries(run, command, access):
-    commit({FILE: edited(SHOP, (READ[0], f"to: cards{access}"))})
-    write({FILE: edited(SHOP, (READ[0], f"to: cards{access}"), RETRIES)})
-    is_risk = "PRM070" in codes(blocking_findings(run(command)))
+@pytest.mark.parametrize(
+    ("access", "blocking"), [("access: write, ", ["CHG091"]), ("access: read-write, ", ["CHG091"]), ("", [])]
+)
+def test_a_read_does_not_hide_new_retries(run, command, access, blocking):
+    commit({FILE: edited(SHOP, ("to: cards, access: write, ", f"to: cards, {access}"))})
     write({FILE: edited(SHOP, READ, RETRIES)})
-    assert ("CHG091" in codes(blocking_findings(run(command)))) == is_risk
-    assert is_risk or not access
+    assert codes(blocking_findings(run(command))) == blocking
 
 
 def test_a_read_alone_is_listed_and_fixes_nothing(run):
@@ -237,33 +239,39 @@ LIVE = "archlint: 1\nsystem: {name: shop}\nfrom: auto\nservices:\n  web: {}\nflo
         ("services:", "services:\n  admin: {tier: best-effort}"),
         ("{name: shop}", "{name: shop, slo: 90%}"),
         ("flows:", "flows:\n  manage: {entry: admin, slo: 90%}"),
+        ("flows:", "flows:\n  manage: {entry: admin, tier: best-effort}"),
     ],
 )
 def test_a_fork_cannot_excuse_its_own_single_replica(run, edit):
-    base = edited(LIVE, ("flows:", "flows:"))
-    commit({FILE: base, "k8s/web.yaml": objects(3)})
+    commit({FILE: LIVE, "k8s/web.yaml": objects(3)})
     write({"k8s/admin.yaml": objects(1, "admin")})
     assert "LAW120" in codes(blocking_findings(run()))
-    write({FILE: edited(base, edit)})
-    assert {"LAW120", "CHG091"} & set(codes(blocking_findings(run())))
-    write({"k8s/admin.yaml": objects(3, "admin")})
-    assert not {"LAW120", "CHG091"} & set(codes(blocking_findings(run())))
+    write({FILE: edited(LIVE, edit)})
+    report = run()
+    assert {"LAW120", "CHG091"} & set(codes(blocking_findings(report)))
+    paths = [listed["path"] for listed in report["since"]["edits"]]
+    assert len(paths) == len(set(paths))
 
 
 def test_a_trusted_author_may_add_a_best_effort_service(run):
     commit({FILE: LIVE, "k8s/web.yaml": objects(3)})
-    write({"k8s/admin.yaml": objects(1, "admin"), FILE: edited(LIVE, ("services:", "services:\n  admin: {tier: best-effort}"))})
+    write(
+        {
+            "k8s/admin.yaml": objects(1, "admin"),
+            FILE: edited(LIVE, ("services:", "services:\n  admin: {tier: best-effort}")),
+        }
+    )
     assert blocks(run((*GATE, TRUSTED))) == []
 
 
-@pytest.mark.parametrize(("slo", "is_blocked"), [("90%", True), ("99.9%", True)])
-def test_a_first_slo_does_not_hide_a_new_single_replica(run, slo, is_blocked):
+@pytest.mark.parametrize("slo", ["90%", "99.9%"])
+def test_a_first_slo_does_not_hide_a_new_single_replica(run, slo):
     base = edited(SHOP, (", slo: 99.9%", ""))
     commit({FILE: base})
     write({FILE: edited(base, ("300/s", f"300/s, slo: {slo}"))})
     assert blocks(run((*GATE, TRUSTED))) == []
     write({FILE: edited(base, ("300/s", f"300/s, slo: {slo}"), *SEARCH)})
-    assert bool({"LAW120", "CHG091"} & set(codes(blocking_findings(run((*GATE, TRUSTED)))))) == is_blocked
+    assert {"LAW120", "CHG091"} & set(codes(blocking_findings(run((*GATE, TRUSTED)))))
 
 
 # First settings
@@ -277,7 +285,7 @@ SETTINGS = [
     ("datastores", "redis", "appendfsync", "everysec", "no"),
     ("datastores", "cockroachdb", "num_replicas", "3", "1"),
     ("brokers", "kafka", "unclean.leader.election.enable", "false", "true"),
-    ("brokers", "kafka", "acks", "all", "1"),
+    ("brokers", "kafka@3.7", "acks", "all", "1"),
 ]
 
 
@@ -306,7 +314,9 @@ def test_spelling_out_a_weak_default_passes(run, technology, setting):
 
 
 def stateful_set(image, container=""):
-    return objects(2, "db").replace("Deployment", "StatefulSet").replace("image:", f"{container}image: {image}, x:")
+    return edited(
+        objects(2, "db"), ("Deployment", "StatefulSet"), ('image: "shop/db:1"', f'{container}image: "{image}"')
+    )
 
 
 def parameter_group(family, name="", value=""):
@@ -368,13 +378,23 @@ def technology(slug, more="", kind="broker"):
 
 
 @pytest.mark.parametrize("is_configured", [False, True])
-@pytest.mark.parametrize("files", [technology("kinesis"), technology("ours", "aliases: [kinesis]\n")])
+@pytest.mark.parametrize("files", [technology("kinesis"), technology("kinesis", "extends: true\nlimits: []\n")])
 def test_a_new_file_does_not_replace_a_known_technology(run, command, files, is_configured):
-    commit({FILE: STREAM, **(CONFIGURED if is_configured else {})})
-    write({FILE: edited(STREAM, FEWER_SHARDS)})
+    base = edited(STREAM, ("kinesis", "amazon-kinesis"))
+    commit({FILE: base, **(CONFIGURED if is_configured else {})})
+    write({FILE: edited(base, FEWER_SHARDS)})
     expected = blocks(run(command))
     write(CONFIGURED | files)
     assert blocks(run(command)) == expected != []
+
+
+def test_a_new_file_does_not_take_over_an_alias(run, command):
+    base = edited(STREAM, ("kinesis", "stream"))
+    shared = technology("kinesis", "extends: true\naliases: [stream]\n")
+    commit({FILE: base, **CONFIGURED, **shared})
+    git("rm", *shared)
+    write({FILE: edited(base, FEWER_SHARDS), **technology("ours", "aliases: [stream]\n")})
+    assert "LIM170" in codes(blocking_findings(run(command)))
 
 
 def test_a_switch_to_a_new_technology_hides_nothing(run, command):

@@ -60,6 +60,8 @@ def _origins_in(change: ChangedField) -> list[ValueOrigin]:
     head = change.head
     if head is None:
         return []
+    if not head.is_mapping and not head.is_list:
+        return [head.origin] if head.origin else []
     return [origin for path, origin in head.snapshot.origins.items() if path[: len(head.path)] == head.path]
 
 

@@ -302,6 +302,8 @@ def _edit_of_from_field(pair: SystemPair) -> ListedEdit | None:
 
 def _with_inner_edits(edits: Iterable[ClassifiedEdit]) -> Iterator[ClassifiedEdit]:
     """Yield the edits. Follow each added or removed element with its links and its fields that relax a check."""
+    edits = list(edits)
+    routes = {edit.change.route for edit in edits}
     for edit in edits:
         keys = edit.owner.keys
         # Deployment files give so many settings and billing fields that they would bury the other edits.
@@ -312,7 +314,7 @@ def _with_inner_edits(edits: Iterable[ClassifiedEdit]) -> Iterator[ClassifiedEdi
         if edit.change.either.is_whole and not keys:
             inner = (replace(edit, change=change, effect=None) for change in _links_of(edit.change))
             yield from _with_inner_edits(inner)
-            yield from _fields_that_relax_checks(edit)
+            yield from (field for field in _fields_that_relax_checks(edit) if field.change.route not in routes)
 
 
 def _links_of(whole: ChangedField) -> Iterator[ChangedField]:
