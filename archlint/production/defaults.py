@@ -1,7 +1,9 @@
-"""The defaults of attributes that a file leaves out, from knowledge/attribute_defaults.tsv."""
+"""The defaults of attributes that a file leaves out, from knowledge/attribute_defaults.tsv and the catalogue."""
 
 from __future__ import annotations
 
+import re
+from collections.abc import Sequence
 from functools import cache
 
 from archlint.knowledge.parsing import rows_of
@@ -29,6 +31,25 @@ def default_of(type: str, path: str) -> AttributeDefault | None:
         if pattern == normalised or (pattern.startswith("*.") and normalised.endswith(pattern[1:])):
             return default
     return None
+
+
+def setting_defaults(software: str, keys: Sequence[str]) -> set[str]:
+    """Return the catalogue's defaults for the setting at `keys`, in the technologies that `software` names.
+
+    That is an image, or the family of a parameter group, which has its version attached: `mariadb10.11`.
+    """
+    from archlint.knowledge.catalogue import catalogue_with
+    from archlint.production.safeguards import path_of
+
+    catalogue = catalogue_with()
+    technologies = filter(None, map(catalogue.technology, catalogue.names_in(re.sub(r"\d", " ", software))))
+    guarantees = (guarantee for technology in technologies for guarantee in technology.guarantees)
+    path = path_of(keys)
+    return {
+        guarantee.default
+        for guarantee in guarantees
+        if guarantee.key and guarantee.default and path.endswith(path_of([guarantee.key]))
+    }
 
 
 def _normalise_path(path: str) -> str:

@@ -92,8 +92,8 @@ def manifest_hides_a_finding(manifest: LessStated) -> Iterator[FileFinding]:
 
     - lowering a load or SLO, or raising a capacity
     - setting `duplicates: harmless`, `at-most-once` or `best-effort`
-    - marking a value as an estimate
-    - switching to a technology that archlint doesn't know
+    - changing a call's `access` from `write` to `read`
+    - switching to a technology that archlint doesn't know, or that only this change defines
 
     In a live manifest (one that reads deployment files with `from`), edits that hide an existing finding are reported
     too:
@@ -108,8 +108,9 @@ def manifest_hides_a_finding(manifest: LessStated) -> Iterator[FileFinding]:
 
     How to fix: restore the field with its current real value. Then fix the finding, or suppress it with a reason.
 
-    When it is wrong: the old value was wrong. Record the new value's origin as `measured`, using an origin that differs
-    from the old value's. The suggested fix shows a dated example. Or suppress the finding in this change.
+    When it is wrong: the old value was wrong. For a load, latency or size, record the new value's origin as `measured`,
+    using an origin that differs from the old value's. The suggested fix shows a dated example, and the change then
+    needs a review. Or suppress the finding in this change.
 
     Sources: archlint's own
 

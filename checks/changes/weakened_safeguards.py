@@ -71,6 +71,7 @@ def safeguard_weakened(change: Revisions | EditedField) -> Iterator[FileFinding]
     - deleting a CronJob's `activeDeadlineSeconds`
     - cutting a grace period to a few seconds
     - moving to spot instances
+    - overriding a safe default with a first setting, such as `fsync: off`
     - setting a variable that makes Hibernate, TypeORM, Flyway or Liquibase drop or rebuild the schema
 
     It compares the evaluated values of all objects and resources, and the values passed to charts and modules outside

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import math
-import re
 from collections.abc import Iterable, Iterator
 
 from archlint.checks.changes import guarded
@@ -11,7 +10,7 @@ from archlint.checks.changes.leftovers import is_retired_dead_letter_queue
 from archlint.checks.changes.value_pairs import changed_values, object_values, resource_values
 from archlint.production.certainty import GUESS, Guess
 from archlint.production.changes import Revisions, compared_inputs, compared_objects, compared_resources
-from archlint.production.defaults import default_of
+from archlint.production.defaults import default_of, setting_defaults
 from archlint.production.identity import Address
 from archlint.production.inputs import Inputs
 from archlint.production.objects import Object
@@ -215,7 +214,7 @@ def _weakenings_among(address: Address, changed: Iterable[ValueEdit], *, knows_d
         safeguard = weakened_safeguard((type_of(address), *value.keys), before, after)
         if safeguard is None or (before, after) == (UNSET, None):
             continue
-        if before == UNSET and after in _defaults_of_technology(value):  # it only spells out a weak default
+        if before == UNSET and _spells_out_default(value, after):
             continue
         if after in (NONE, None) and safeguard in added:  # another key provides it now
             continue
@@ -224,17 +223,7 @@ def _weakenings_among(address: Address, changed: Iterable[ValueEdit], *, knows_d
         yield Weakening(safeguard, address, value, is_certain=None not in (before, after))
 
 
-def _defaults_of_technology(setting: ValueEdit) -> set[str]:
-    """Return the catalogue's defaults for a setting of the technology that the nearest image or family names."""
-    from archlint.knowledge.catalogue import catalogue_with
-
-    catalogue = catalogue_with()
-    # The family of a parameter group has its version attached, as in `mariadb10.11`.
-    source = re.sub(r"\d", " ", (setting.nearest("image") or setting.nearest("family")).text() or "")
-    technologies = filter(None, map(catalogue.technology, catalogue.names_in(source)))
-    return {
-        level_of_text(guarantee.default)
-        for technology in technologies
-        for guarantee in technology.guarantees
-        if guarantee.key and guarantee.default and path_of(setting.keys).endswith(path_of([guarantee.key]))
-    }
+def _spells_out_default(setting: ValueEdit, level: str | None) -> bool:
+    """Return whether a first setting has the default of the technology that the nearest image or family names."""
+    software = (setting.nearest("image") or setting.nearest("family")).text() or ""
+    return level in map(level_of_text, setting_defaults(software, setting.keys))

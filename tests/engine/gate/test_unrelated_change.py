@@ -111,7 +111,7 @@ def test_an_unrelated_change_passes_with_the_words_of_a_whole_run(files, whole_r
     assert (code, len(whole_runs)) == (0, 1)
 
 
-@pytest.mark.parametrize("name", ["archlint.yaml", *INPUTS])
+@pytest.mark.parametrize("name", ["archlint.yaml", *(name for name in INPUTS if "/tech/" not in name)])
 def test_an_edit_of_an_input_gets_a_whole_run(name, whole_runs):
     commit_and_edit_readme(INPUTS)
     write({name: Path(name).read_text() + "\n"})
@@ -119,12 +119,22 @@ def test_an_edit_of_an_input_gets_a_whole_run(name, whole_runs):
     assert whole_runs
 
 
-@pytest.mark.parametrize("name", ["policy/tech/redis.yaml", "teams/search.archlint.yaml", "policy/billing.txt"])
+@pytest.mark.parametrize("name", ["teams/search.archlint.yaml", "policy/billing.txt"])
 def test_a_deleted_input_gets_a_whole_run(name, whole_runs):
     commit_and_edit_readme(INPUTS)
     os.remove(name)
     main(HOOK)
     assert whole_runs
+
+
+@pytest.mark.parametrize("edit", [os.remove, lambda name: write({name: Path(name).read_text() + "\n"})])
+def test_an_edited_technology_passes_with_the_words_of_a_whole_run(edit, capsys, monkeypatch):
+    commit_and_edit_readme(INPUTS)
+    edit("policy/tech/redis.yaml")
+    result = main(HOOK), capsys.readouterr()
+    monkeypatch.setattr("archlint.cli.check._pass_unrelated_change", lambda request: None)
+    assert (main(HOOK), capsys.readouterr()) == result
+    assert "policy/tech" in "".join(result[1])
 
 
 @pytest.mark.parametrize("name", ["archlint.toml", "policy/tech/redis.yaml", "policy/known.txt"])

@@ -357,7 +357,7 @@ def test_to_call_a_fact_a_guess_is_no_way_to_hide_a_risk(gate, archlint):
     change(("    replicas: 4\n", '    replicas: 4\n    origins: {"calls[search].to": estimated}\n'), base=base)
     assert "`to` on 'web' -> 'search' is still search, but `origins` now says `estimated`" in screen(archlint)
     edit(FILE, "search: {replicas: 2}", "search: {replicas: 1}")
-    assert sorted(codes(gate())) == ["CHG007", "CHG091"]
+    assert codes(gate()) == ["LAW120"]
 
 
 @pytest.mark.tier("ci")
