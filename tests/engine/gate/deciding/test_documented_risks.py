@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.gate.cited_code import origin_lines_in, paste
+from tests.support.gate.cited_code import origin_lines_in
 from tests.support.gate.documented_risks import (
     BANK,
     CHANGES,
@@ -119,15 +119,12 @@ def test_a_first_safeguard_counts_as_a_fix(gate, setup):
     assert codes(gate.report["since"]["fixed"]) == ["PRM072"]
 
 
-def test_the_printed_origin_documents_first_retries(archlint, gate, setup):
-    values = RETRIES | {f"{BANK}.retries.backoff": "none"}
-    write(files(setup, values))
-    text = " ".join(archlint(*GATE).out.split())
-    assert "`retries` on 'web' -> 'bank' is set to {attempts: 3" in text
-    paste(origin_lines_in(text))
-    archlint("check", "--fix")
-    assert gate(HOOK) == []
-    assert "PRM070" in documented(gate.report)
+def test_no_origin_is_offered_for_first_retries(archlint, setup):
+    write(files(setup, RETRIES | {f"{BANK}.retries.backoff": "none"}))
+    result = archlint(*GATE)
+    assert result.code == 1
+    assert "`retries` on 'web' -> 'bank' is set to {attempts: 3" in " ".join(result.out.split())
+    assert not origin_lines_in(result.out)
 
 
 @pytest.mark.parametrize("name", ["new call", "hedge", "acks"])
