@@ -226,4 +226,4 @@ def _weakenings_among(address: Address, changed: Iterable[ValueEdit], *, knows_d
 def _spells_out_default(setting: ValueEdit, level: str | None) -> bool:
     """Return whether a first setting has the default of the technology that the nearest image or family names."""
     software = (setting.nearest("image") or setting.nearest("family")).text() or ""
-    return level in map(level_of_text, setting_defaults(software, setting.keys))
+    return any(level == level_of_text(default) for default in setting_defaults(software, setting.keys))
