@@ -84,10 +84,12 @@ def _environment_remark(report: Report) -> str:
 
 
 def _needs_review(report: Report) -> bool:
-    """Return whether a change documents a risk, may add one, or edits code without confirming or citing it."""
+    """Return whether a change documents a risk or a measurement, may add harm, or has unconfirmed edits of code."""
     if report.since is None:
         return False
     if any(finding.severity >= WARNING for finding in report.since.documented):
+        return True
+    if any(edit.effect == "measured" for edit in report.since.named_edits):
         return True
     if any(map(_is_worth_a_review, report.unsuppressed)) or _says_data_is_lost(report):
         return True

@@ -10,7 +10,7 @@ from archlint.checks.changes.leftovers import is_retired_dead_letter_queue
 from archlint.checks.changes.value_pairs import changed_values, object_values, resource_values
 from archlint.production.certainty import GUESS, Guess
 from archlint.production.changes import Revisions, compared_inputs, compared_objects, compared_resources
-from archlint.production.defaults import default_of
+from archlint.production.defaults import default_of, setting_defaults
 from archlint.production.identity import Address
 from archlint.production.inputs import Inputs
 from archlint.production.objects import Object
@@ -211,8 +211,16 @@ def _weakenings_among(address: Address, changed: Iterable[ValueEdit], *, knows_d
         safeguard = weakened_safeguard((type_of(address), *value.keys), before, after)
         if safeguard is None or (before, after) == (UNSET, None):
             continue
+        if before == UNSET and _spells_out_default(value, after):
+            continue
         if after in (NONE, None) and safeguard in added:  # another key provides it now
             continue
         if safeguard == "copies" and guarded.has_autoscaling(value.section):  # the autoscaler overrules the count
             continue
         yield Weakening(safeguard, address, value, is_certain=None not in (before, after))
+
+
+def _spells_out_default(setting: ValueEdit, level: str | None) -> bool:
+    """Return whether a first setting has the default of the technology that the nearest image or family names."""
+    software = (setting.nearest("image") or setting.nearest("family")).text() or ""
+    return any(level == level_of_text(default) for default in setting_defaults(software, setting.keys))
