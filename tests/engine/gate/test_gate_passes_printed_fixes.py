@@ -34,8 +34,9 @@ TRADE_OFFS = {
     ("fixtures/technologies/bedrock/risky.yaml", "LIM002"): "PRM092",  # a hung call now waits longer
     ("fixtures/technologies/elasticache/risky.yaml", "LIM002"): "LAW120",  # each unreplicated node holds more
     ("fixtures/technologies/redis/risky.yaml", "LIM004"): "LAW120",  # the same
+    ("fixtures/checks/LIM180/risky-any-gateway.yaml", "LIM180"): "CHG091",  # the lower latency isn't measured
 }
-"""The risk that a fix really adds. These samples have no SLO, so it only counts with the gate's default."""
+"""What rightly blocks a fix. Most of these samples have no SLO, so the risk only counts with the gate's default."""
 
 
 def files_of(sample: str) -> dict[str, str]:

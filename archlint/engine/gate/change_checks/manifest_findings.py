@@ -10,6 +10,7 @@ from archlint.engine.findings.results import Edit
 from archlint.engine.gate.attribution.edit_words import edit_of_listed
 from archlint.engine.gate.change_checks.hidden_findings import hiding_manifests
 from archlint.engine.gate.change_checks.runs import ChangeCheckRun, line_origin, run_change_checks
+from archlint.engine.gate.diff.advised import only_applies_fixes
 from archlint.engine.gate.diff.effects import EditEffect
 from archlint.engine.gate.diff.fields import rollback_of
 from archlint.engine.gate.snapshots.values import as_text
@@ -116,7 +117,8 @@ class ManifestFindings:
             listed, _ = change.edit_list.grouped(edits)[0]
             messages.setdefault(listed, []).append(finding.message)
             hiding.setdefault(listed, []).extend(edits)
-        if not hiding:
+        # A fix may remove one value and set another, which together leave no risk.
+        if not hiding or only_applies_fixes(change):
             return
         for listed, origins in self._origin_lines(hiding):
             if listed.file not in hiding_manifests(change):  # those are already reported

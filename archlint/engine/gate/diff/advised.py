@@ -3,35 +3,50 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from archlint.engine.gate.snapshots.values import as_text, long_form
+from archlint.manifest.overrides import REMOVE
 from archlint.manifest.text.short_forms import long_form_at
 from archlint.plugin import WARNING
+from archlint.system.elements import NONE
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import AdvisedValue, ReportedFinding
     from archlint.engine.gate.diff.fields import ChangedField
     from archlint.engine.gate.revision_pair import RevisionPair
-    from archlint.engine.gate.snapshots.rewriting import FieldLocation
+    from archlint.engine.gate.snapshots.system_snapshot import SystemSnapshot
     from archlint.manifest.text.problems import Path as FieldPath
 
 
 def advised_lines(change: RevisionPair) -> set[tuple[str, int]]:
     """Return each file and line that applies the fix of a finding which the change ends, and weakens nothing else."""
-    alternatives = (alternative for finding in _ended_findings(change) for alternative in finding.alternatives)
-    advised = [value for alternative in alternatives for value in (*alternative.values, *alternative.described)]
+    advised = change.analysis(_advised_values)
+    edits = (edit for pair in change.edits.pairs for edit in change.edits.of(pair)) if advised else ()
     fixes = set()
     other_weakenings = set()
-    for pair in change.edits.pairs if advised else ():
-        for edit in change.edits.of(pair):
-            for field in edit.change.leaves():
-                line = field.location.snapshot.line_of(field.location.path)
-                if line and _applies_any(field, advised):
-                    fixes.add(line)
-                elif edit.has_effect("weakened", "cut") and not _applies_any(edit.change, advised):
-                    other_weakenings.add(line)
+    for edit in edits:
+        for field in edit.change.leaves():
+            line = field.location.snapshot.line_of(field.location.path)
+            if line and field.head and _is_advised(field, advised):
+                fixes.add(line)
+            elif edit.has_effect("weakened", "cut") and not _is_advised(edit.change, advised):
+                other_weakenings.add(line)
     return fixes - other_weakenings
+
+
+def only_applies_fixes(change: RevisionPair) -> bool:
+    """Return whether every edit of the change is part of the fix for a finding that it ends."""
+    advised = change.analysis(_advised_values)
+    edits = (edit.change for pair in change.edits.pairs for edit in change.edits.of(pair))
+    others = (edit for edit in edits if not _is_advised(edit, advised))
+    return all(_is_advised(field, advised) for edit in others for field in edit.leaves())
+
+
+def _advised_values(change: RevisionPair) -> list[AdvisedValue]:
+    alternatives = (alternative for finding in _ended_findings(change) for alternative in finding.alternatives)
+    return [value for alternative in alternatives for value in (*alternative.values, *alternative.described)]
 
 
 def _ended_findings(change: RevisionPair) -> Iterator[ReportedFinding]:
@@ -44,27 +59,43 @@ def _ended_findings(change: RevisionPair) -> Iterator[ReportedFinding]:
             yield base
 
 
-def _applies_any(field: ChangedField, advised: Iterable[AdvisedValue]) -> bool:
+def _is_advised(field: ChangedField, advised: Iterable[AdvisedValue]) -> bool:
+    """Return whether a fix sets the field to its new single value, or removes it as the change does."""
     location = field.base_location
-    head = field.head
-    if location is None or head is None or head.is_mapping:
+    if location is None or (field.head and field.head.is_mapping):
         return False
-    return any(_has_same_effect(value, location, head.data) for value in advised)
+    fields = _fields_in(location.snapshot, advised)
+    if field.head is None:
+        return any(_removes(path, data, location.path, field.either.data) for path, data in fields)
+    written = _single_values(location.path, field.head.data)
+    return any(not written.isdisjoint(_values_set_by(path, data)) for path, data in fields)
 
 
-def _has_same_effect(advised: AdvisedValue, location: FieldLocation, data: object) -> bool:
-    """Return whether writing `data` at this base location sets any field to the value that the fix advised."""
+def _removes(path: FieldPath, data: object, removed: FieldPath, old_data: object) -> bool:
+    """Return whether writing `data` at `path` removes the value at `removed`."""
+    # A field inside `replication: none` replaces that word. The first two steps of a path name a component.
+    if old_data == NONE and len(removed) > 3 and _is_within(path, removed[:-1]):
+        return True
+    return _is_within(removed, path) and not any(_is_within(kept, removed) for kept, _ in _values_set_by(path, data))
+
+
+def _values_set_by(path: FieldPath, data: object) -> set[tuple[FieldPath, str]]:
+    return set() if data is REMOVE else _single_values(path, long_form_at(path, data))
+
+
+def _is_within(path: FieldPath, outer: FieldPath) -> bool:
+    return path[: len(outer)] == outer
+
+
+def _fields_in(snapshot: SystemSnapshot, advised: Iterable[AdvisedValue]) -> Iterator[tuple[FieldPath, object]]:
+    """Yield the path and the data of each advised value that fits this manifest."""
     from archlint.engine.running.advised_values import UnfitValueError, fields_of
 
-    if advised.file != location.snapshot.document.name:
-        return False
-    try:
-        ((path, advised_data),) = fields_of([advised], location.snapshot.merged).items()
-    except UnfitValueError:
-        return False
-    advised_values = _single_values(path, long_form_at(path, advised_data))
-    written_values = _single_values(location.path, data)
-    return not advised_values.isdisjoint(written_values)
+    for value in advised:
+        if value.file == snapshot.document.name:
+            # A value that only describes a step, such as "lower", is no data.
+            with suppress(UnfitValueError):
+                yield from fields_of([value], snapshot.merged).items()
 
 
 def _single_values(path: FieldPath, data: object) -> set[tuple[FieldPath, str]]:

@@ -77,3 +77,26 @@ def test_a_line_that_also_weakens_another_workload_blocks(gate):
     edit("chart/values.yaml", "2", "1")
     assert gate(*FILES)
     assert cautions(gate) == []
+
+
+SHARDED = """\
+archlint: 1
+system: {name: shop}
+flows: {buy: {entry: web, slo: 99.9%}}
+services: {web: {replicas: 3, calls: [{to: orders, access: read, timeout: 1s}]}}
+datastores:
+  orders: {nodes: 1, replication: none}
+"""
+REPLICATED = ("nodes: 1, replication: none", "nodes: 2, failover: {automatic: true}")
+
+
+def test_a_value_that_the_fix_removes_hides_nothing(gate):
+    commit({"archlint.yaml": SHARDED})
+    edit("archlint.yaml", *REPLICATED)
+    assert gate() == []
+
+
+def test_the_same_removal_hides_a_risk_beside_another_edit(gate):
+    commit({"archlint.yaml": SHARDED})
+    edit("archlint.yaml", REPLICATED[0], "nodes: 6")
+    assert codes(gate()) == ["CHG091"]
