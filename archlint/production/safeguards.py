@@ -63,13 +63,18 @@ class _Row:
             growth = ratio(kind, old_value, new_value) if sign == "*" else ratio(kind, new_value, old_value)
             return growth is not None and growth >= int(min_factor)
         if self.after == "fewer":
-            old_count, new_count = map(_item_count, (old_value, new_value))
-            return old_count is not None and new_count is not None and new_count < old_count
+            return has_fewer_items(old_value, new_value)
         if self.after == "other":
             old = re.fullmatch(self.before, old_value)
             new = re.fullmatch(self.before, new_value)
             return old is not None and new is not None and old[1] != new[1]
         return bool(re.fullmatch(self.after, new_value))
+
+
+def has_fewer_items(before: str, after: str) -> bool:
+    """Return whether a list or a repeated block gets shorter, given its levels."""
+    old_count, new_count = map(_item_count, (before, after))
+    return old_count is not None and new_count is not None and new_count < old_count
 
 
 def _item_count(level: str) -> int | None:

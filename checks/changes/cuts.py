@@ -10,12 +10,22 @@ from archlint.checks.changes.value_pairs import changed_values, object_values, r
 from archlint.production.changes import Revisions, compared_inputs, compared_objects, compared_resources
 from archlint.production.defaults import default_of
 from archlint.production.dumps import dumped_engines
-from archlint.production.identity import Address
+from archlint.production.identity import KUBERNETES, Address
 from archlint.production.objects import Object
 from archlint.production.parts import Part
 from archlint.production.ratios import ratio
 from archlint.production.resources import Resource
-from archlint.production.safeguards import NONE, NOT_KNOWN, SET, cut_of, level_of, level_of_text, path_of, type_of
+from archlint.production.safeguards import (
+    NONE,
+    NOT_KNOWN,
+    SET,
+    cut_of,
+    has_fewer_items,
+    level_of,
+    level_of_text,
+    path_of,
+    type_of,
+)
 from archlint.production.schedulers import may_be_scheduler
 from archlint.production.stores import store_at
 from archlint.production.value_edits import ValueEdit
@@ -48,15 +58,35 @@ def cut_values(revisions: Revisions) -> Iterator[Cut]:
     for address, value in edits:
         default = default_of(address.type, ".".join(value.keys))
         default_level = level_of_text(default.text) if default else NONE
-        name = cut_of(
-            (type_of(address), *value.keys),
-            _level_or_default(value.before, default_level),
-            _level_or_default(value.after, default_level),
-        )
+        before = _level_or_default(value.before, default_level)
+        after = _level_or_default(value.after, default_level)
+        name = cut_of((type_of(address), *value.keys), before, after) or _cut_of_inline_block(address, value, revisions)
         if name == "second scheduler" and not may_be_scheduler(address, value.sections[0]):
             continue
         if name is not None and _meets_row_condition(name, value, values):
             yield Cut(name, address, value)
+
+
+def _cut_of_inline_block(address: Address, value: ValueEdit, revisions: Revisions) -> str | None:
+    """Return the cut that deleting a resource's inline block makes: that of the resource which is its other form.
+
+    A `route` of an `aws_route_table` is an `aws_route`. Moving the block to such a resource cuts nothing.
+    """
+    is_block = any(part.is_mapping for part in (value.before, *value.before.each()))
+    if address.format == KUBERNETES or not is_block or not has_fewer_items(*_levels(value)):
+        return None
+    block = path_of(value.keys[-1:])
+    singular = re.sub("s$", "", re.sub("ies$", "y", block))
+    owner = path_of([address.type])
+    provider = owner.partition("_")[0]
+    for resource_type in (f"{provider}_{singular}", f"{owner}_{singular.removeprefix('inline_')}"):
+        if name := cut_of([resource_type], SET, NONE):
+            added = (path_of([change.address.type]) for change in revisions.resources if change.before is None)
+            has_moved = any(
+                cut_of([other], SET, NONE) == name and other.endswith(singular.rpartition("_")[2]) for other in added
+            )
+            return None if has_moved else name
+    return None
 
 
 def _schedulers_with_new_autoscaler(revisions: Revisions) -> Iterator[Cut]:

@@ -9,14 +9,15 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.measurements import measured_availability
 from archlint.analysis.formulas.tail import quantiles_of
 from archlint.analysis.formulas.thresholds import at_least
+from archlint.analysis.limits.filling import declares_redundancy
 from archlint.analysis.limits.partitioned_logs import acks
 from archlint.analysis.load.overload.mitigations import hides_failures, hides_slow_answers
 from archlint.analysis.primitives.message_loss import is_disposable
 from archlint.analysis.requests.kinds import in_sequence
 from archlint.analysis.requests.units import restriction_of
-from archlint.analysis.technology import does, is_home_made
+from archlint.analysis.technology import does, is_home_made, known_technology
 from archlint.analysis.zero_values import impossible_zeros
-from archlint.fix import named_edit
+from archlint.fix import joined, named_edit
 from archlint.phrases import listed_names
 from archlint.plugin import (
     ERROR,
@@ -82,6 +83,8 @@ def figures_contradict(system: System, analyses: Analyses) -> Iterator[Finding]:
     - a mean latency or service time below the mean time a request spends waiting for its calls
     - more replicas than nodes, or per-zone counts that don't add up to the instance count
     - `scheduling.requests` above `scheduling.limits`
+    - replication or failover that the `technology` can't provide (a warning), such as `replication: sync` on Redis or
+      replicas on Memcached. Other checks use the true value. LIM150 covers classic RabbitMQ queues
     - a primary outside the datastore's zones
     - an `own` availability that contradicts `own.failures` and `own.repair`, or is below the measured availability
     - `last-write-wins` in a datastore that is declared linearizable
@@ -190,6 +193,8 @@ def _component_contradictions(component: Component) -> Iterator[Contradiction]:
     if isinstance(component, Topic):
         yield from _copy_contradictions(component)
         yield from _consumer_contradictions(component)
+    if declares_redundancy(component):
+        yield from _technology_contradictions(component)
     if isinstance(component, Datastore):
         yield from _consistency_contradictions(component)
     if isinstance(component, Caller):
@@ -333,6 +338,25 @@ def _copy_contradictions(topic: Topic) -> Iterator[Contradiction]:
             (Evidence("replication_factor", copies), Evidence("nodes", nodes)),
             "Set `replication_factor` to " + edit("replication_factor", nodes) + " or less.",
             WARNING,
+        )
+
+
+def _technology_contradictions(component: Component) -> Iterator[Contradiction]:
+    """Yield a contradiction for each handwritten declaration that the component's technology can't meet."""
+    from archlint.analysis.replication.unmet import unmet_declarations  # drafts don't need it
+
+    for unmet in unmet_declarations(component):
+        path = next(iter(unmet.true_values))
+        technology = known_technology(component)
+        if technology is None or component.has_imported(key_route(*path)):
+            continue
+        edits = (named_edit(key_route(*path), value) for path, value in unmet.true_values.items())
+        correction = "Set " + joined(" and ", edits)
+        yield Contradiction(
+            key_route(*path),
+            f"its `{path[0]}` doesn't hold, because {technology.name} {unmet.because}",
+            remedy=correction + ". " + unmet.alternative + "." if unmet.alternative else correction + ".",
+            severity=WARNING,
         )
 
 

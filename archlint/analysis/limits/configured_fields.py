@@ -47,6 +47,9 @@ def fill_from_settings(configured: Iterable[Component], catalogue: Catalogue) ->
             _fill_mapped_fields(owner, technology, settings)
         if keeps_data(owner):
             _fill_replicas_and_connections(owner)
+        # The switch of a managed variant means the same on its plain engine, such as one node.
+        if (switch := disabled_failover(owner)) and (variant := catalogue.technology(switch.slug)):
+            _fill_mapped_fields(owner, variant, settings)
         if disabled_zone_redundancy(owner) and stated(owner.spec, "nodes") != 1:
             _confine_to_one_zone(owner)
         if isinstance(owner, Service) and does(owner, "pools-connections") and (pool_size := opened_by(owner)):

@@ -3,12 +3,23 @@
 from __future__ import annotations
 
 from archlint.knowledge.catalogue import Catalogue
-from archlint.system.elements import Cache, Datastore
+from archlint.system.elements import Broker, Cache, Component, Datastore, Topic, stated
 from archlint.system.workspace import Workspace
+
+_REDUNDANCY_FIELDS = (
+    "replication.mode",
+    "replication.factor",
+    "replication.write_quorum",
+    "replication.members",
+    "failover.automatic",
+)
 
 
 def read_settings(workspace: Workspace, catalogue: Catalogue) -> None:
-    """Fill the missing fields of all components from their settings and their logical stores, in place."""
+    """Fill the missing fields of all components from their settings and their logical stores, in place.
+
+    Then correct the declarations that a technology can't meet.
+    """
     components = [component for system in workspace.systems.values() for component in system.components.values()]
     configured = [component for component in components if getattr(component.spec, "settings", None)]
     if configured:
@@ -22,3 +33,17 @@ def read_settings(workspace: Workspace, catalogue: Catalogue) -> None:
         from archlint.analysis.limits.configured_fields import fill_from_logical_stores
 
         fill_from_logical_stores(hosted)
+    if replicated := list(filter(declares_redundancy, components)):
+        from archlint.analysis.replication.unmet import correct_declarations
+
+        correct_declarations(replicated)
+
+
+def declares_redundancy(component: Component) -> bool:
+    """Return whether a manifest declares replication or failover for a datastore, cache, broker or topic."""
+    spec = component.as_written
+    if isinstance(component, Topic):
+        return bool(spec.replication_factor) and not component.has_imported("replication_factor")
+    if not isinstance(component, Datastore | Cache | Broker) or not (spec.replication or spec.failover):
+        return False
+    return any(stated(spec, field) and not component.has_imported(field) for field in _REDUNDANCY_FIELDS)

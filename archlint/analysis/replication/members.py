@@ -18,7 +18,7 @@ from archlint.analysis.technology import (
 from archlint.analysis.values import Known, Unknown
 from archlint.knowledge.catalogue import Catalogue
 from archlint.records import dataclass
-from archlint.system.elements import NONE, Component, Topic, stated
+from archlint.system.elements import NONE, Component, Topic, present, stated
 
 if TYPE_CHECKING:
     from archlint.manifest.models.components.storage import MemberSpec
@@ -134,7 +134,14 @@ def is_classic_queue(topic: Topic) -> bool:
 
 
 def _is_mirrored(topic: Topic) -> bool:
-    return bool(_setting_word(topic, "ha-mode") or _setting_word(topic.broker, "ha-mode"))
+    has_policy = bool(_setting_word(topic, "ha-mode") or _setting_word(topic.broker, "ha-mode"))
+    lacks_mirrors = does(topic, "has-no-mirrored-queues")
+    if has_policy:
+        return not lacks_mirrors
+    # In a version that is known to have them, the replicas of a classic queue are mirrors.
+    return (
+        lacks_mirrors is False and _queue_type(topic) == "classic" and (present(topic.spec.replication_factor) or 1) > 1
+    )
 
 
 def replicas_vote(topic: Topic) -> bool:

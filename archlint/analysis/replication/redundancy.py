@@ -145,6 +145,8 @@ def _store_redundancy(store: Component, nodes: int) -> Known[Redundancy] | Unkno
     spec = store.spec
     mode = stated(spec, "replication.mode")
     factor = replication_of(store).most_copies or nodes
+    if not behaves(store, "shares-its-storage"):
+        factor = min(factor, nodes)
     # Without replicas, every node holds the only copy of some data.
     if factor == 1:
         return _known_redundancy(nodes, needed=nodes)
@@ -299,13 +301,14 @@ def _topic_redundancy(topic: Topic) -> Known[Redundancy] | Unknown:
     if is_quorum_queue(topic) and isinstance(nodes := least_instances(topic), Known):
         copies = min(nodes.value, factor or COPIES_OF_A_QUORUM_QUEUE)
         return _known_redundancy(copies, majority(copies))
+    if is_classic_queue(topic):
+        return _known_redundancy(copies=1, needed=1)
     if not factor:
-        if is_classic_queue(topic):
-            return _known_redundancy(copies=1, needed=1)
         nodes = least_instances(topic)
         has_one_node = isinstance(nodes, Known) and nodes.value <= 1
         return Known(Redundancy(copies=1, needed=1)) if has_one_node else Unknown("replication_factor")
     if replicas_vote(topic):
+        factor = min(factor, stated(topic.broker.spec, "nodes") or factor)
         return _known_redundancy(factor, majority(factor))
     # The minimum number of in-sync replicas only applies to publishers that wait for all acknowledgements.
     waits_for_all = any(publish.spec.acks in (None, "all") for publish in topic.publishers)

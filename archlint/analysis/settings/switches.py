@@ -6,20 +6,21 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.memo import once
 from archlint.analysis.settings.configuration import Setting, has_value
-from archlint.analysis.technology import known_technology, managed_runner, mode_of
+from archlint.analysis.technology import catalogue_of, known_technology, managed_runner, mode_of, running
 from archlint.fix import Fix, manual_step, quoted_edit
 from archlint.knowledge.conditions import Setting as Deployment
 from archlint.records import NamedTuple
-from archlint.system.elements import Component, stated
+from archlint.system.elements import Broker, Cache, Component, Datastore, stated
 
 if TYPE_CHECKING:
-    from archlint.knowledge.technology import Safeguard, Switch
+    from archlint.knowledge.technology import Safeguard, Switch, Technology
 
 
 class SwitchSetting(NamedTuple):
-    """A switch and its `setting` on the `owner`, which for a topic may be its broker."""
+    """A switch of the technology `slug`, and its `setting` on the `owner`, which for a topic may be its broker."""
 
     switch: Switch
+    slug: str
     owner: Component
     setting: Setting
 
@@ -64,37 +65,82 @@ def _has_own_failover(component: Component) -> bool:
     """Return whether `failover` describes a manual step, another component, or a controller for a managed replica."""
     if stated(component.spec, "failover.automatic") is False or stated(component.spec, "failover.to"):
         return True
+    if not stated(component.spec, "failover.controller"):
+        return False
     # A self-hosted technology's controller, such as Patroni's etcd, is part of the failover that is turned off.
-    return bool(stated(component.spec, "failover.controller")) and managed_runner(component) is not None
+    return managed_runner(component) is not None or not _switches(known_technology(component), component, "failover")
 
 
 def may_be_switched_off(component: Component, safeguard: Safeguard) -> bool:
     """Return whether the safeguard has to be enabled in this technology, and no setting says whether it is."""
     declared = {setting.switch for setting in _switch_settings(component, safeguard)}
-    opt_in = [switch for switch in _switches(component, safeguard) if not switch.enabled_by_default]
+    switches = _switches(known_technology(component), component, safeguard)
+    opt_in = [switch for switch in switches if not switch.enabled_by_default]
     return bool(opt_in) and declared.isdisjoint(opt_in)
 
 
-def _switches(component: Component, safeguard: Safeguard) -> list[Switch]:
-    technology = known_technology(component)
+def _switches(technology: Technology | None, component: Component, safeguard: Safeguard) -> list[Switch]:
     switches = (switch for switch in (technology.switches if technology else ()) if switch.of == safeguard)
-    return [switch for switch in switches if switch.condition.holds(Deployment(mode_of(component))) is not False]
+    mode = mode_of(component) if technology is known_technology(component) else _engine_of(component)
+    return [switch for switch in switches if switch.condition.holds(Deployment(mode)) is not False]
+
+
+def _engine_of(component: Component) -> str | None:
+    software = running(component)
+    return software.lineage[-1] if software else None
 
 
 @once
 def _switch_settings(component: Component, safeguard: Safeguard) -> list[SwitchSetting]:
     """Return the declared settings of the safeguard's switches. A topic's own replace those of its broker."""
-    technology = known_technology(component)
+    found = _settings_of(known_technology(component), component, safeguard)
+    for technology in _technologies_with_its_keys(component.host, safeguard):
+        found = found or _settings_of(technology, component, safeguard)
+    return found
+
+
+def _settings_of(technology: Technology | None, component: Component, safeguard: Safeguard) -> list[SwitchSetting]:
     if technology is None or not technology.switches:
         return []
     from archlint.analysis.settings.stated_settings import StatedSettings  # few technologies have switches
 
     settings = StatedSettings()
     found: list[SwitchSetting] = []
-    for switch in _switches(component, safeguard):
+    for switch in _switches(technology, component, safeguard):
         for owner in dict.fromkeys((component, component.host)):
             declared = [setting for key in switch.keys if (setting := settings.find(owner, technology, key))]
-            found += (SwitchSetting(switch, owner, setting) for setting in declared)
+            found += (SwitchSetting(switch, technology.slug, owner, setting) for setting in declared)
             if declared:
                 break
     return found
+
+
+def _technologies_with_its_keys(store: Component, safeguard: Safeguard) -> list[Technology]:
+    """Return the other technologies whose switches count for a store that names no managed service.
+
+    These are the variants of its engine, because people write `technology: postgresql` next to settings of Amazon RDS.
+    """
+    settings = getattr(store.spec, "settings", None)
+    if not settings or not isinstance(store, Datastore | Cache | Broker):
+        return []
+    from archlint.knowledge.generated.known_settings import SWITCHES
+    from archlint.knowledge.keys import plain
+
+    slugs = dict.fromkeys(slug for key in settings for slug in SWITCHES.get(plain(key), ()))
+    if not slugs or managed_runner(store) is not None:
+        return []
+    technologies = list(filter(None, map(catalogue_of(store).technology, slugs)))
+    variants = [technology for technology in technologies if _can_run(technology, _engine_of(store))]
+    if variants or safeguard != "zone-redundancy":
+        return variants
+    # A flag such as `multi_az: false` means one zone on any technology.
+    return [
+        technology
+        for technology in technologies
+        if any("false" in switch.disabled_by for switch in _switches(technology, store, safeguard))
+    ]
+
+
+def _can_run(technology: Technology, engine: str | None) -> bool:
+    engines = (technology.variant_of, *(variant.runs for variant in technology.variants))
+    return engine is not None and engine in engines

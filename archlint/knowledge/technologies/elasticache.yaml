@@ -266,6 +266,8 @@ settings:
   - {key: NumCacheClusters, names: [NumCacheNodes], field: nodes}
   - {key: NumNodeGroups, field: shards}
   - {key: AutomaticFailoverEnabled, when: "false", field: failover.automatic, value: false}
+  # Valkey 9.0 and later: https://docs.aws.amazon.com/AmazonElastiCache/latest/dg/Durability.Options.html
+  - {key: Durability, when: sync, field: replication.mode, value: sync}
   - {key: SnapshotRetentionLimit, unit: d, means: backup-retention}
   - {key: ReplicasPerNodeGroup, means: replicas}
 

@@ -8,6 +8,7 @@ images: [kvrocks]
 behaviours:
   - {does: pins-queues, note: it uses the hash slots of Redis Cluster, source: {title: "Redis documentation: Cluster specification", url: "https://redis.io/docs/latest/operate/oss_and_stack/reference/cluster-spec/", year: 2026}}
   - {does: commits-with-multi, source: {title: "Apache Kvrocks source: cmd_txn.cc", url: "https://github.com/apache/kvrocks/blob/1081ffacffe47a79de83a5c35d79f6cd3512acbd/src/commands/cmd_txn.cc", year: 2026}}
+  - {does: replicates-asynchronously, source: {title: "Apache Kvrocks README", url: "https://github.com/apache/kvrocks/blob/unstable/README.md", year: 2026}}
   - {does: restores-from-snapshots, source: {title: "Kvrocks documentation: Backup", url: "https://github.com/apache/kvrocks-website/blob/81f4da04bcfc/docs/backup.md", year: 2026}}
   - {does: connects-to-every-shard, note: it uses Redis Cluster clients, source: {title: "Kvrocks documentation: Cluster", url: "https://github.com/apache/kvrocks-website/blob/81f4da04bcfc/docs/cluster.md", year: 2026}}
 

@@ -22,6 +22,7 @@ behaviours:
   - {does: splits-by-range, source: {title: "MongoDB manual: Choose a shard key", url: "https://www.mongodb.com/docs/manual/core/sharding-choose-a-shard-key/", year: 2026}}
   - {does: elects-by-majority, source: {title: "MongoDB manual: Replica set has no primary", url: "https://www.mongodb.com/docs/manual/troubleshooting/replica-set-no-primary/", year: 2026}}
   - {does: has-one-leader, source: {title: "MongoDB manual: Replica set has no primary", url: "https://www.mongodb.com/docs/manual/troubleshooting/replica-set-no-primary/", year: 2026}}
+  - {does: has-no-failover, condition: {mode: standalone}, source: {title: "MongoDB manual: Replication", url: "https://www.mongodb.com/docs/manual/replication/", year: 2026}}
   - {does: keeps-abandoned-locks, source: {title: "MongoDB specifications: Transactions", url: "https://github.com/mongodb/specifications/blob/92b3c0b9287b/source/transactions/transactions.md", year: 2026}}
   - {does: has-no-two-phase-commit, source: {title: "MongoDB specifications: Transactions", url: "https://github.com/mongodb/specifications/blob/92b3c0b9287b/source/transactions/transactions.md", year: 2026}}
   - {does: upgrades-in-steps, source: {title: "MongoDB manual: Upgrade a replica set to 6.0", url: "https://mongodb.com/docs/v6.0/release-notes/6.0-upgrade-replica-set", year: 2022}}

@@ -31,6 +31,7 @@ behaviours:
   - {does: has-no-exactly-once, source: *redelivery}
   - {does: times-out-only-quorum-queues, condition: {versions: ">=4.3"}, source: {title: "RabbitMQ 4.3.0 release notes", url: "https://github.com/rabbitmq/rabbitmq-server/releases/tag/v4.3.0", year: 2026}}
   - {does: votes-by-queue, source: *clustering}
+  - {does: has-no-mirrored-queues, condition: {versions: ">=4.0"}, source: {title: "RabbitMQ 4.0.1 release notes", url: "https://github.com/rabbitmq/rabbitmq-server/releases/tag/v4.0.1", year: 2024}}
   - {does: has-no-two-phase-commit, source: {title: "RabbitMQ documentation: Compatibility and conformance", url: "https://github.com/rabbitmq/rabbitmq-website/blob/0acf2a429b51/docs/specification.md", year: 2026}}
   - {does: upgrades-in-steps, source: {title: "RabbitMQ documentation: Upgrading", url: "https://github.com/rabbitmq/rabbitmq-website/blob/0acf2a429b51/docs/upgrade.md", year: 2026}}
 

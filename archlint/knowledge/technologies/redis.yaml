@@ -31,6 +31,7 @@ behaviours:
   - {does: pins-queues, note: a list or stream is one key, source: *spec}
   - {does: commits-with-multi, source: {title: "Redis documentation: MULTI", url: "https://redis.io/docs/latest/commands/multi/", year: 2026}}
   - {does: fails-over, condition: {mode: sentinel}, source: *sentinel}
+  - {does: has-no-failover, condition: {mode: standalone}, source: *sentinel}
   - {does: needs-three-nodes, condition: {mode: sentinel}, source: *sentinel}
   - {does: commits-by-partition, condition: {mode: cluster}, source: {title: "Redis documentation: CROSSSLOT error", url: "https://redis.io/docs/latest/develop/reference/errors/common/crossslot/", year: 2026}}
   - {does: has-one-leader, source: {title: "Redis documentation: Replication", url: "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/", year: 2026}}

@@ -346,6 +346,7 @@ behaviours:
   - {does: pins-queues, note: a list or stream is one key, source: {title: "Valkey documentation: Cluster specification", url: "https://github.com/valkey-io/valkey-doc/blob/00ac66e1f6ae/topics/cluster-spec.md", year: 2026}}
   - {does: commits-with-multi, source: {title: "Valkey documentation: MULTI", url: "https://github.com/valkey-io/valkey-doc/blob/32c6930bc64a58314414a8459ec6759fbe73a62c/commands/multi.md", year: 2026}}
   - {does: fails-over, condition: {mode: sentinel}, source: {title: "Valkey documentation: High availability with Valkey Sentinel", url: "https://valkey.io/topics/sentinel/", year: 2026}}
+  - {does: has-no-failover, condition: {mode: standalone}, source: {title: "Valkey documentation: High availability with Valkey Sentinel", url: "https://valkey.io/topics/sentinel/", year: 2026}}
   - {does: needs-three-nodes, condition: {mode: sentinel}, source: {title: "Valkey documentation: High availability with Valkey Sentinel", url: "https://valkey.io/topics/sentinel/", year: 2026}}
   - {does: has-one-leader, source: {title: "Redis documentation: Replication", url: "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/", year: 2026}}
   - {does: replicates-asynchronously, source: {title: "Redis documentation: Replication", url: "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/", year: 2026}}

@@ -171,6 +171,50 @@ def test_a_failover_of_the_team_still_counts(failover):
     assert warnings(store("rds", f"nodes: 2, failover: {failover}", "multi_az", "false"), "LAW120") == []
 
 
+PLAIN = [
+    ("postgresql", "multi_az", "false"),
+    ("postgres", "availability_type", "ZONAL"),
+    ("postgresql", "high_availability", "Disabled"),
+    ("mysql", "MultiAZ", "false"),
+    ("mariadb", "multi_az", "false"),
+    ("sql-server", "multi_az", "false"),
+    ("redis", "automatic_failover_enabled", "false"),
+    ("valkey", "tier", "BASIC"),
+    ("rabbitmq", "deployment_mode", "SINGLE_INSTANCE"),
+]
+
+
+@pytest.mark.parametrize(("technology", "key", "off"), PLAIN)
+def test_the_switch_of_a_managed_variant_counts_on_its_engine(technology, key, off):
+    assert any(key in path for _, path in warnings(store(technology, REDUNDANT, key, off), "LAW120"))
+
+
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize(("technology", "key", "off"), [row for row in PLAIN if row[0] not in ("redis", "rabbitmq")])
+@pytest.mark.parametrize("fields", ["", "nodes: 1", "nodes: 2", REDUNDANT])
+def test_the_fix_turns_the_switch_of_a_managed_variant_on(technology, fields, key, off):
+    assert faults_of_first_fix(store(technology, fields, key, off), "LAW120") == []
+
+
+@pytest.mark.parametrize("technology", ["redis", "mongodb", "cassandra"])
+def test_multi_az_false_means_one_zone_on_any_engine(technology):
+    assert warnings(store(technology, REDUNDANT, "multi_az", "false"), "LAW121")
+    assert not warnings(store(technology, REDUNDANT, "multi_az", "true"), "LAW121")
+
+
+@pytest.mark.parametrize(
+    ("technology", "fields", "key", "value"),
+    [
+        ("postgresql", "nodes: 3, failover: {automatic: true, controller: web}", "multi_az", "false"),
+        ("postgresql", REDUNDANT, "multi_az", "true"),
+        ("postgresql", REDUNDANT, "tier", "BASIC"),
+        ("mongodb", REDUNDANT, "pause", "true"),
+    ],
+)
+def test_other_settings_turn_no_failover_off(technology, fields, key, value):
+    assert warnings(store(technology, fields, key, value), "LAW120") == []
+
+
 def test_aurora_has_no_multi_az_switch():
     assert warnings(store("aurora", "nodes: 2", "multi_az", "false"), "LAW120") == []
 

@@ -244,3 +244,22 @@ def test_ports_that_no_longer_match(gate, declared, target, served, stops):
     ingress = item("Ingress", "defaultBackend: {service: {name: mail, port: {number: 8}}}", "networking.k8s.io/v1")
     change(objects(worker(container=f"ports: [{{containerPort: {declared}}}]"), service, ingress))
     assert codes(gate(*FILES, "--select", "CHG003")) == ["CHG003"] * stops
+
+
+@pytest.mark.parametrize(
+    ("type", "block", "is_cut"),
+    [
+        ("aws_route_table", 'route { cidr_block = "10.1.0.0/16" }', True),
+        ("aws_default_route_table", 'route { cidr_block = "0.0.0.0/0" }', True),
+        ("azurerm_route_table", 'route { name = "out" }', True),
+        ("azurerm_network_security_group", 'security_rule { name = "web" }', True),
+        ("aws_iam_role", 'inline_policy { name = "queue" }', True),
+        ("aws_elb", "listener { lb_port = 80 }\nlistener { lb_port = 443 }", True),
+        ("aws_route_table", 'timeouts { create = "5m" }', False),
+        ("aws_route_table", 'tags = { Name = "private" }', False),
+    ],
+)
+def test_deleting_an_inline_block_is_like_deleting_its_resource(gate, type, block, is_cut):
+    change(terraform(resource(type, f"<{block}|>")))
+    assert not gate(*FILES)
+    assert not_judged(gate.report) == (["main.tf"] if is_cut else [])

@@ -56,7 +56,7 @@ def assert_says(messages, words):
         ("redis, mode: cluster, nodes: 4, shards: 2", "write", "with only 2 shards there is no majority"),
         ("redis, mode: cluster, nodes: 6, shards: 3", "write", None),
         ("sqlite, nodes: 3", "read", None),
-        ("sqlite, nodes: 3, replication: async", "write", None),
+        ("sqlite, nodes: 3, replication: async", "write", "no automatic failover"),
     ],
 )
 def test_the_other_nodes_of_a_store(store, access, words):

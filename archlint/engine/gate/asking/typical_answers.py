@@ -3,19 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from functools import cached_property
 from typing import TYPE_CHECKING
 
-from archlint.engine.findings.fingerprint import route_steps
+from archlint.engine.findings.fingerprint import Route, route_steps
 from archlint.engine.findings.places import route_of
 from archlint.engine.gate.asking.touched import touched_elements
 from archlint.engine.gate.diff.declared_values import replaced_routes
 from archlint.engine.gate.diff.fields import ChangedField, rollback_of
+from archlint.engine.gate.matching.finding_keys import key_of
 from archlint.engine.gate.snapshots.rewriting import rewritten
 from archlint.engine.linting import answer_trials
 from archlint.engine.questions.gaps import CandidateAnswer, GapFinder
 from archlint.knowledge.questions import ordinary_answers
 from archlint.manifest.field_paths import format_route
 from archlint.manifest.origins import origins_of
+from archlint.plugin import WARNING
 from archlint.records import replace
 from archlint.system.elements import Call, Element, Item
 
@@ -54,7 +57,7 @@ class TypicalAnswers:
                 yield question, self._edit_near(path)
 
     def _candidates(self) -> Iterator[tuple[CandidateAnswer, bool]]:
-        """Yield the answers to try, and whether they are about something new. Those come first."""
+        """Yield the answers to try, and whether they count whatever the base had. Those come first."""
         finder = GapFinder(
             self._system,
             self._unevaluated(),
@@ -69,7 +72,7 @@ class TypicalAnswers:
         for is_new in (True, False):
             for candidate in candidates:
                 askable = (path for path in candidate.paths if _link_around(path) not in old_guesses)
-                if paths := tuple(path for path in askable if self._is_new(path) == is_new):
+                if paths := tuple(path for path in askable if self._always_counts(path) == is_new):
                     yield replace(candidate, paths=paths), is_new
 
     def _old_guessed_links(self) -> set[Path]:
@@ -92,9 +95,33 @@ class TypicalAnswers:
             if group.code in codes
         }
 
+    def _always_counts(self, path: Path) -> bool:
+        """Return whether the field is on something new, or decides whether a base finding is fixed."""
+        return self._is_new(path) or self._route_of(path) in self._deciding_routes
+
+    @cached_property
+    def _deciding_routes(self) -> set[Route]:
+        """Return the unset fields that a check asks for where it reported a warning or error in the base."""
+        matching = self._change.matching
+        gone = [
+            finding
+            for finding in matching.unmatched_base
+            if finding.severity >= WARNING and matching.pair_of(finding).name == self._pair.name
+        ]
+        routes = set()
+        for (code, needs), elements in self._unevaluated().items():
+            subjects = {key_of(finding, self._pair).subject for finding in gone if finding.code == code}
+            for element in elements:
+                if route_steps(route_of(element)) in subjects:
+                    routes |= {route_steps(route_of(element, need)) for need in needs}
+        return routes
+
+    def _route_of(self, path: Path) -> Route:
+        return route_steps(format_route(path, self._system.document.data))
+
     def _is_new(self, path: Path) -> bool:
         """Return whether the path lies inside something that the change adds or replaces."""
-        route = route_steps(format_route(path, self._system.document.data))
+        route = self._route_of(path)
         return any(route[:length] in self._new_routes for length in range(len(route)))
 
     def _reverted(self, document: Document) -> Document:

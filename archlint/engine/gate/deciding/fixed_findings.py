@@ -116,14 +116,19 @@ class FixedFindings:
         """Return whether a base finding is gone only because the change deletes work or switches it off."""
         pair = self._matching.pair_of(gone)
         retirement = self._retirement(pair.name)
-        if retirement.takes_subject_of(gone):
+        if retirement.takes_subject_of(gone) or retirement.disconnects(gone):
             return True
         if not retirement.components:
             return False
         # The findings of neighbours go too: a store has enough connections once its client is deleted.
         component = pair.renamed(gone.component).partition("/")[0]
-        is_repaired = self._causes(pair.name).writes_field_of(component, apart_from=retirement.components)
-        return not is_repaired
+        edits = self._causes(pair.name)
+        if not edits.writes_field_of(component, apart_from=retirement.components):
+            return True
+        # The component is edited too, but that may be no repair.
+        return bool(
+            retirement.edits and edits.reverting.has_finding_without(retirement.edits, gone.code, key_of(gone, pair))
+        )
 
     @cached_property
     def _gone_with_removed_demands(self) -> set[str]:

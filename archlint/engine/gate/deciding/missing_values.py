@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import Route, route_steps
 from archlint.engine.findings.results import THERE
+from archlint.engine.gate.diff.classification import goes_with_old_key
 from archlint.engine.gate.diff.declared_values import no_longer_declared_links
 from archlint.engine.gate.diff.fields import ChangedField, overlap
 from archlint.engine.gate.matching.finding_keys import key_of
@@ -165,6 +166,8 @@ def _lost_values(fields: Mapping[Route, ChangedField]) -> list[Route]:
     """Return the routes of the fields that lose their value in the change."""
     lost = []
     for route, field in _fields_without_value(fields).items():
+        if goes_with_old_key(field, fields):
+            continue
         # A removed flow counts as a lost value, but a removed call or component doesn't.
         if field.base and (field.base.text != THERE or route[0] == "flows"):
             lost.append(route)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Mapping
 from functools import cached_property
 from typing import TYPE_CHECKING
@@ -10,18 +11,19 @@ from archlint.engine.findings.fingerprint import ALARMS, COMPONENT, Route
 from archlint.engine.findings.results import THERE
 from archlint.engine.gate.diff.fields import ChangedField
 from archlint.engine.gate.matching.finding_keys import key_of
-from archlint.manifest.field_paths import split_route
+from archlint.manifest.field_paths import split_route, targets_of_link
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
     from archlint.engine.gate.matching.systems import SystemPair
     from archlint.production.identity import Address
+    from archlint.production.model import Production
+    from archlint.production.resources import Resource
 
 _COUNT_FIELDS = (("replicas",), ("nodes",), ("replicas", "max"), ("nodes", "max"))
 _SCHEDULE_FIELDS = (("every",), ("at",))
 _EDGE_FIELDS = ("calls", "publishes", "consumes")
 _WORK_FIELDS = (*_EDGE_FIELDS, "depends_on", "operations", "topics")
-_ENTRY_SECTIONS = ("clients", "networks")
 
 
 class Retirement:
@@ -32,9 +34,14 @@ class Retirement:
         self._fields = fields
 
     @cached_property
+    def edits(self) -> list[ChangedField]:
+        """Return the edits that delete a component or flow, scale it to 0, or take work from it."""
+        return [field for route, field in self._fields.items() if route[1:] and self._ends_work(route)]
+
+    @cached_property
     def components(self) -> set[str]:
         """Return the names of the components and flows that are deleted or scaled to 0, or lose work."""
-        names = {route[1] for route in self._fields if route[1:] and self._ends_work(route)}
+        names = {field.route[1] for field in self.edits}
         # Add deleted workloads too: one may have no component, or share it with another version, and so edit no field.
         base = self._pair.revisions.before if self._pair.revisions else None
         return names | {address.name for address in self._deleted_addresses if base and base.workload_at(address)}
@@ -60,17 +67,50 @@ class Retirement:
         return is_whole_owner_or_topic or self._loses_link(route)
 
     def _loses_link(self, route: Route) -> bool:
-        """Return whether the deleted item was a trigger or a link in the manifest, and no new link replaces it."""
-        base = self._fields[route].base
-        # A manifest can't show whether a link was removed or is just no longer declared.
-        was_declared = base is not None and not base.snapshot.is_drafted(base.path)
-        carried_work = self._is_trigger(route) or (was_declared and _is_work(route))
-        return carried_work and not self._gains_edge(route)
+        """Return whether the deleted item was a link, and neither a new link nor a peer of its target replaces it."""
+        return _is_work(route) and not self._gains_edge(route) and not self._is_spread_over_peers(route)
 
-    def _is_trigger(self, route: Route) -> bool:
-        """Return whether the route is a subscription to a queue, or a call by which requests enter the system."""
-        section, _ = self._pair.kind_of(route[1]) or ("", "")
-        return route[2] == "consumes" or (route[2] == "calls" and section in _ENTRY_SECTIONS)
+    def _is_spread_over_peers(self, route: Route) -> bool:
+        """Return whether more resources of the link's target type are in use, as with a NAT gateway per zone.
+
+        A draft only has such a link while there is a single target.
+        """
+        link = self._fields[route].base
+        draft = self._pair.base_draft
+        if link is None or draft is None or not link.snapshot.is_drafted(link.path):
+            return False
+        base, head = self._referenced_types
+        addresses = filter(None, map(draft.addresses.get, targets_of_link(link.data)))
+        return any(head[address.type] > base[address.type] for address in addresses)
+
+    @cached_property
+    def _referenced_types(self) -> tuple[Counter[str], Counter[str]]:
+        """Return how many resources of each type others refer to, in the base and in the head."""
+        revisions = self._pair.revisions
+        return (
+            (_count_referenced(revisions.before), _count_referenced(revisions.after))
+            if revisions
+            else (Counter(), Counter())
+        )
+
+    def disconnects(self, base_finding: ReportedFinding) -> bool:
+        """Return whether the finding's resource is unchanged, and loses a user that no peer takes over.
+
+        Its users are the resources that refer to it, and those that refer to these.
+        """
+        revisions = self._pair.revisions
+        draft = self._pair.base_draft
+        if revisions is None or draft is None:
+            return False
+        address = base_finding.address or draft.addresses.get(base_finding.component)
+        for change in revisions.resources:
+            old = change.before
+            new = change.after
+            if old and new and old.address == address and old.body.part.value == new.body.part.value:
+                base, head = self._referenced_types
+                has_new_peer = head[address.type] > base[address.type]
+                return not has_new_peer and _count_users(new, revisions.after) < _count_users(old, revisions.before)
+        return False
 
     def takes_subject_of(self, base_finding: ReportedFinding) -> bool:
         """Return whether the object, alarm, component or call that a base finding is about is deleted."""
@@ -109,6 +149,17 @@ class Retirement:
     @cached_property
     def _deleted_addresses(self) -> set[Address]:
         return {subject.address for subject in self._pair.revisions.deleted} if self._pair.revisions else set()
+
+
+def _count_referenced(production: Production) -> Counter[str]:
+    referenced = {target for resource in production.resources for target in resource.body.targets()}
+    return Counter(resource.address.type for resource in production.resources if resource.id in referenced)
+
+
+def _count_users(used: Resource, production: Production) -> int:
+    targets = {resource.id: resource.body.targets() for resource in production.resources}
+    direct = {user for user, referenced in targets.items() if used.id in referenced}
+    return sum(user in direct or not direct.isdisjoint(referenced) for user, referenced in targets.items())
 
 
 def _is_deleted(field: ChangedField) -> bool:

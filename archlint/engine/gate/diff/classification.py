@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from functools import cached_property
 
 from archlint.analysis.technology import does, known_technology
@@ -52,6 +52,15 @@ def is_brought_by_technology(change: ChangedField) -> bool:
     return effect is not None and effect.name in safeguards_brought_by(component)
 
 
+def goes_with_old_key(change: ChangedField, changes: Mapping[Route, ChangedField]) -> bool:
+    """Return whether a deleted value described the spread of a partition key, whose successor has its own `hottest`."""
+    if change.head is not None or change.route[-1] not in ("cardinality", "zipf", "grows"):
+        return False
+    key_route = change.route[:-1]
+    hottest = changes.get((*key_route, "hottest"))
+    return (*key_route, "name") in changes and hottest is not None and hottest.head is not None
+
+
 def _is_newly_doubted(change: ChangedField) -> bool:
     """Return whether the value's origin becomes less certain: an estimate, a default or a commonly kept default."""
     if change.base is None or change.head is None:
@@ -91,6 +100,8 @@ class EditClassifier:
         if effect.kind == "replaced":  # a new partition key
             return effect if _needs_new_table(change) and not _with_other_technology(change) else None
         if effect.kind == "eased" and (self._describes_new_partition_key(change) or _only_moves_traffic(change)):
+            return None
+        if goes_with_old_key(change, self._changes):
             return None
         if effect.kind == "weakened" and self._is_provided_another_way(change, effect):
             # Without the safeguard's name, the edit is still listed, but gives no warning of its own.

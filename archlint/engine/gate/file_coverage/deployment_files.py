@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+import os
+from collections.abc import Iterable
+
+from archlint.engine.findings.results import FileVerdict, ReportedFinding
 from archlint.engine.gate.context import GateContext
 from archlint.engine.gate.file_coverage.changed_files import ChangedFileVerdicts
 from archlint.engine.gate.file_coverage.deleted_values import unread_deletions
@@ -30,6 +34,25 @@ def with_deployment_files(
     report = result.report.with_notes(map(Note, notes_on_private_inputs(revision, base_snapshots)))
     # `exclude` drops the verdict on a file without a base version, but can't make its findings old or fixed.
     report, summary = mark_unchecked_findings(report, result.summary, verdicts)
+    summary = summary._replace(fixed=_fixed_by_checked_edits(summary.fixed, verdicts, revision))
     verdicts = without_excluded_files(verdicts, context.request.exclude)
     report, verdicts = account_for_partial_clone(report, verdicts, environments.default.base, revision)
     return result._replace(report=report, summary=summary, files=verdicts, unread_deletions=deletions)
+
+
+def _fixed_by_checked_edits(
+    fixed: tuple[ReportedFinding, ...], verdicts: Iterable[FileVerdict], revision: Revision
+) -> tuple[ReportedFinding, ...]:
+    """Return the fixed findings, except those that an edit which wasn't checked may have removed.
+
+    That edit is in the finding's file, or anywhere if the finding's file is unchanged.
+    """
+    unchecked = [verdict for verdict in verdicts if verdict.status == "not-judged"]
+    unchecked_files = {verdict.file for verdict in unchecked}
+    has_unchecked_edit = any(verdict.has_old_state for verdict in unchecked)
+    return tuple(
+        finding
+        for finding in fixed
+        if finding.file not in unchecked_files
+        and (not has_unchecked_edit or os.path.realpath(finding.file) in revision.changed)
+    )

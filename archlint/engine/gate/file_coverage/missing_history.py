@@ -74,7 +74,7 @@ def _is_private_input(path: str) -> bool:
 def mark_unchecked_findings(
     report: Report, summary: ChangeSummary, verdicts: Iterable[FileVerdict]
 ) -> tuple[Report, ChangeSummary]:
-    """Return the report and summary in which no finding in a file without a base version is old, revealed or fixed."""
+    """Return the report and summary in which no finding in a file without a base version is old or revealed."""
     reasons = {verdict.file: verdict.reason for verdict in verdicts if not verdict.has_old_state}
 
     def mark_unchecked(finding: ReportedFinding) -> ReportedFinding:
@@ -83,9 +83,8 @@ def mark_unchecked_findings(
         return replace(finding, suppressed=Suppressed("new-since", f"not checked: {reasons[finding.file]}"))
 
     revealed = tuple(finding for finding in summary.revealed if finding.file not in reasons)
-    fixed = tuple(finding for finding in summary.fixed if finding.file not in reasons)
     findings = tuple(map(mark_unchecked, report.findings))
-    return replace(report, findings=findings), summary._replace(revealed=revealed, fixed=fixed)
+    return replace(report, findings=findings), summary._replace(revealed=revealed)
 
 
 def without_excluded_files(verdicts: Iterable[FileVerdict], exclude: Sequence[Rules]) -> tuple[FileVerdict, ...]:

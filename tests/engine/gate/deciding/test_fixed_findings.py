@@ -190,3 +190,33 @@ def test_a_failed_check_fixes_nothing(archlint, tmp_path, divisor, code, fixed):
     result = archlint(*GATE, "--rules", rules, "--select", "ACM001")
     assert result.code == code, result.err
     assert [finding["code"] for finding in json.loads(result.out)["since"]["fixed"]] == fixed
+
+
+KEYED = """\
+archlint: 1
+system: {name: shop}
+flows:
+  submit: {entry: web, peak: 30/m, slo: {completion: 15m}}
+services:
+  web: {replicas: 2, publishes: [queue/jobs]}
+  parser: {replicas: 4, consumes: [queue/jobs]}
+brokers:
+  queue: {technology: sqs-fifo, topics: {jobs: {partition_key: {%s}}}}
+"""
+
+
+@pytest.mark.parametrize(
+    ("key", "outcome"),
+    [
+        ("<name: group, cardinality: 1|name: build, hottest: 5%>", "fixed"),
+        ("<name: group, cardinality: 2, zipf: 2|name: build, hottest: 5%>", "fixed"),
+        ("<name: group, hottest: 90%|name: build, hottest: 5%>", "fixed"),
+        ("<name: group, cardinality: 1|name: build>", "no_longer_judged"),
+        ("name: group, <cardinality: 1|hottest: 5%>", "no_longer_judged"),
+    ],
+)
+def test_the_values_of_an_old_key_go_with_it_if_the_new_key_has_its_own(gate, key, outcome):
+    change({"archlint.yaml": KEYED % key})
+    assert not gate()
+    since = gate.report["since"]
+    assert [name for name in ("fixed", "no_longer_judged") if since[name]] == [outcome]
