@@ -51,6 +51,10 @@ HARMS = {
     "protection": "one bad deploy can delete it",
 }
 """The harm of weakening each safeguard of knowledge/safeguards.tsv and manifest_edits.tsv."""
+_DATA_SAFEGUARDS = frozenset(
+    {"backups", "history", "versions", "persistence", "durability", "replication", "backlog", "schema", "protection"}
+)
+"""The safeguards without which stored data can be lost."""
 _NOTIFICATION_TYPES = ("_sns_topic", "_action_group", "_notification_channel", "_resource_group")
 """The types of resources that an alarm refers to, but does not watch."""
 _KEYS_OF_VOLUMES = ("persistentVolumeClaim", "mounts", "volumes")
@@ -135,7 +139,12 @@ def _field_finding(field: EditedField) -> FileFinding:
     else:
         message = f"{field.text}, so {HARMS.get(field.name, field.shown)}"
         remedy = f"Revert `{field.field}`."
-    return FileFinding(at=field.at, summary=_summary(field.field, field.owner), message=message, remedy=remedy)
+    summary = _summary(field.field, field.owner)
+    return FileFinding(at=field.at, summary=summary, message=message, remedy=remedy, traits=_traits_of(field.name))
+
+
+def _traits_of(safeguard: str) -> tuple[Trait, ...]:
+    return (Trait.IRREVERSIBLE,) if safeguard in _DATA_SAFEGUARDS else ()
 
 
 def _summary(key: str, owner: str) -> str:
@@ -184,7 +193,7 @@ def _weakening_finding(weakening: Weakening, revisions: Revisions) -> FileFindin
         at=value.after.origin,
         about=address,
         key=key,
-        traits=(Trait.LOST_VOLUME,) if is_of_volume else (),
+        traits=(Trait.LOST_VOLUME,) if is_of_volume else _traits_of(weakening.safeguard),
         summary=_summary(name, f"'{address.name}'" if address.name else name_address(address)),
         message=message,
         quoted=(name, *edit.quoted),
@@ -217,6 +226,7 @@ def _deleted_safeguard_findings(guard: Object | Resource, revisions: Revisions) 
             at=guard.origin,
             about=guard.address,
             is_removed=True,
+            traits=_traits_of(safeguard),
             summary=f"{deleted} is deleted",
             message=f"This change deletes {deleted} but keeps {names}, so {HARMS[safeguard]}",
             remedy=f"Restore {deleted}.",

@@ -92,6 +92,18 @@ def is_data_loss(finding: ReportedFinding) -> bool:
     return finding.severity >= WARNING and (finding.harm >= LOSS_OF_DATA or loses_data(finding))
 
 
+def loses_stored_data(finding: ReportedFinding) -> bool:
+    """Return whether the finding risks a store's data, or weakens a safeguard of that data."""
+    if Trait.WEAKENING in finding.traits and not {Trait.IRREVERSIBLE, Trait.LOST_VOLUME}.isdisjoint(finding.traits):
+        return finding.severity >= WARNING
+    return is_data_loss(finding) and Trait.DUPLICATE_WRITE not in finding.traits
+
+
+def store_of(loss: ReportedFinding) -> tuple[str, str]:
+    """Return the system and the name of the datastore or topic whose data a finding risks."""
+    return loss.system, loss.component or str(loss.address or loss.path)
+
+
 def has_known_harm(finding: ReportedFinding) -> bool:
     """Return whether the finding is a duplicate or a data loss whose harm is declared, or known of the technology."""
     return (loses_data(finding) or Trait.IRREVERSIBLE in finding.traits) and Trait.ASSUMED_HARM not in finding.traits

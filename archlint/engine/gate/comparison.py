@@ -17,7 +17,7 @@ from archlint.records import NamedTuple
 
 if TYPE_CHECKING:
     from archlint.engine.findings.code_notes import CodeNote
-    from archlint.engine.findings.results import FileVerdict, Report
+    from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding
     from archlint.engine.gate.context import GateContext, SnapshotInput
     from archlint.engine.gate.revision_pair import RevisionPair
     from archlint.files.revision import Difference
@@ -51,7 +51,7 @@ def compare(
         report = with_runs(report, review.runs)
         code_notes = review.notes
         unchecked_code = review.unchecked_files
-    if any(finding.suppressed or Trait.UNUSED_ACCEPTANCE in finding.traits for finding in report.with_subsumed):
+    if any(map(_involves_suppression, report.with_subsumed)):
         from archlint.engine.gate.suppression.existing_suppressions import with_existing_suppressions
 
         report = with_existing_suppressions(report, new_findings)
@@ -61,6 +61,10 @@ def compare(
 
         report = with_joined_findings(report, new_findings)
     return HeadFindings(report, new_findings, code_notes, unchecked_code)
+
+
+def _involves_suppression(finding: ReportedFinding) -> bool:
+    return bool(finding.suppressed or finding.suppressed_if_shown) or Trait.UNUSED_ACCEPTANCE in finding.traits
 
 
 def _with_change_checks(report: Report, new_findings: NewFindings) -> Report:

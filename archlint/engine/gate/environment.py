@@ -119,7 +119,7 @@ def _decided(report: Report, new_findings: NewFindings, baselines: Sequence[Base
     """Return the report in which only new findings count, each with its edits and the ignores that it needs."""
     change = new_findings.change
     report = _with_base_fingerprints(report, change)
-    suppressions = ChangeSuppressions(change)
+    suppressions = ChangeSuppressions(report, new_findings)
     matches = _baseline_matches(baselines, report, new_findings)
     if not any(finding.elsewhere or new_findings.is_new(finding) for finding in report.unsuppressed):
         return _explained(suppressed(report, [*matches, suppressions, new_findings]), new_findings)

@@ -36,7 +36,6 @@ class ChangeSummary(NamedTuple):
     fixed: tuple[ReportedFinding, ...] = ()
     revealed: tuple[ReportedFinding, ...] = ()
     documented: tuple[ReportedFinding, ...] = ()
-    accepted_worse: tuple[ReportedFinding, ...] = ()
     no_longer_checked: tuple[UncheckedFinding, ...] = ()
     edits: Sequence[ListedEdit] = ()
     named_edits: tuple[ListedEdit, ...] = ()

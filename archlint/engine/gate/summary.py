@@ -8,11 +8,11 @@ from functools import cache
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.lazy_rows import LazyRows
-from archlint.engine.findings.results import Report, ReportedFinding, UncheckedFinding
+from archlint.engine.findings.results import Report, ReportedFinding, Suppressed, UncheckedFinding
 from archlint.engine.gate.cautions.listing import cautions_of
 from archlint.engine.gate.deciding.fixed_findings import FixedFindings
 from archlint.engine.gate.deciding.new_findings import SUPPRESSOR_NAME, NewFindings
-from archlint.engine.gate.matching.finding_keys import is_worse_for_gate
+from archlint.engine.gate.deciding.reasons import REACHES_MORE_FLOWS
 from archlint.engine.gate.result import ChangeSummary
 from archlint.engine.gate.suppression.waiver_dates import WaiverDates
 from archlint.engine.reporting.causes import distinct_findings
@@ -30,12 +30,7 @@ def summarise(head: HeadFindings, report: Report) -> ChangeSummary:
     """Return the summary of a change. In `report`, the findings that are not new are already suppressed."""
     new_findings = head.new_findings
     change = new_findings.change
-    not_new = (
-        finding for finding in report.findings if finding.suppressed and finding.suppressed.by == SUPPRESSOR_NAME
-    )
-    revealed = tuple(
-        finding for finding in not_new if (reason := new_findings.why_not_new(finding)) and reason.is_listed
-    )
+    revealed = tuple(_listed_findings(report, new_findings))
     waivers = WaiverDates(change)
     fixed = (finding for finding in _fixed_findings(head, revealed) if not waivers.is_about_prolonged(finding))
     return ChangeSummary(
@@ -47,7 +42,6 @@ def summarise(head: HeadFindings, report: Report) -> ChangeSummary:
         documented=tuple(
             _as_documented(finding, change) for finding in revealed if new_findings.is_documented(finding)
         ),
-        accepted_worse=tuple(finding for finding in report.findings if _is_suppressed_and_worse(finding, new_findings)),
         no_longer_checked=tuple(_unchecked_findings(change)),
         edits=LazyRows(change.edit_list.all),
         named_edits=tuple(change.edit_list.named()),
@@ -60,30 +54,26 @@ def summarise(head: HeadFindings, report: Report) -> ChangeSummary:
     )
 
 
+def _listed_findings(report: Report, new_findings: NewFindings) -> Iterator[ReportedFinding]:
+    """Yield the findings that don't block, but that a reviewer should hear of."""
+    for finding in report.findings:
+        suppression = finding.suppressed
+        if suppression is None or suppression.is_new:
+            continue
+        if suppression.by == SUPPRESSOR_NAME:
+            reason = new_findings.why_not_new(finding)
+            if reason is not None and reason.is_listed:
+                yield finding
+        elif suppression.by != "baseline" and new_findings.has_new_harm(finding):
+            yield replace(finding, suppressed=Suppressed(SUPPRESSOR_NAME, REACHES_MORE_FLOWS))
+
+
 def _as_documented(finding: ReportedFinding, change: RevisionPair) -> ReportedFinding:
     """Return a documented finding as reports show it: unsuppressed, and with the edits that reveal it."""
     shown = replace(finding, suppressed=None, needed_ignores=())
     # `matching` copies a first manifest and measurements into the base, so their findings have no edit to show.
     has_edits = finding.severity >= WARNING and not change.matching.existed_before(finding)
     return change.with_edits(shown) if has_edits else shown
-
-
-def _is_suppressed_and_worse(finding: ReportedFinding, new_findings: NewFindings) -> bool:
-    """Return whether the finding got worse, but an existing ignore or waiver still suppresses it.
-
-    The change then passes, so the reviewer must be told.
-    """
-    suppression = finding.suppressed
-    if suppression is None or suppression.by not in ("inline", "waiver") or suppression.is_new:
-        return False
-    if new_findings.has_new_harm(finding):
-        return True
-    # A waiver with `at` sets its own limit on how far the exposure may grow.
-    if suppression.at is not None:
-        return False
-    base_finding = new_findings.change.matching.base_finding_of.get(finding.fingerprint)
-    is_worse = base_finding is not None and is_worse_for_gate(finding, base_finding)
-    return is_worse and (new_findings.is_new(finding) or new_findings.is_worsened_by_peaks(finding))
 
 
 def _unchecked_findings(change: RevisionPair) -> Iterator[UncheckedFinding]:

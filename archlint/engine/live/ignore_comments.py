@@ -121,14 +121,19 @@ def comments_in(file: SourceFile) -> list[Comment]:
 
 def _component_line(file: SourceFile, draft: JoinedManifest, finding: ReportedFinding) -> int | None:
     """Return the line that declares the finding's component, or None if it is not in this file."""
+    origin = component_origin(draft, finding)
+    return origin.place.line if origin is not None and origin.file.name == file.name else None
+
+
+def component_origin(draft: JoinedManifest, finding: ReportedFinding) -> Origin | None:
+    """Return the place in a deployment file that declares the finding's component, or None."""
     if finding.system != draft.system_name:
         return None
     try:
         path = resolve(parse_route(finding.path)[:2], draft.finished.data, absent=True)
     except FieldPathError:
         return None
-    origin = draft.finished.origins.get(path) if len(path) > 1 else None
-    return origin.place.line if origin is not None and origin.file.name == file.name else None
+    return draft.finished.origins.get(path) if len(path) > 1 else None
 
 
 def _paths_by_line(file: SourceFile, places: Iterable[tuple[Path, Origin]]) -> dict[int, Path]:

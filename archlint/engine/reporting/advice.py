@@ -28,7 +28,7 @@ def with_replaced_findings(report: Report) -> Report:
     """Return the report with each subsumed, unsuppressed finding attached to those that are shown in its place."""
     replaced: dict[_FindingKey, list[ReportedFinding]] = {}
     for hidden in report.subsumed:
-        if hidden.suppressed is None and not hidden.is_suppressed_if_shown:
+        if hidden.suppressed is None and hidden.suppressed_if_shown is None:
             for key in hidden.replaced_by:
                 replaced.setdefault(key, []).append(hidden)
     findings = (

@@ -4,8 +4,8 @@ Every ignore comment, waiver or baseline entry that matches a finding counts as 
 the first. An ignore comment also suppresses the other locations with the same cause (`one_cause.py`).
 
 A system's `Site` is its project and production environment. `SuppressionScope` (`reach.py`) decides whether a
-suppression applies there. A suppression that names no environment is shared, and the gate
-(`deciding/existing_suppressions.py`) limits it to what it covered in the base commit.
+suppression applies there. A suppression that names no environment is shared. The gate
+(`gate/suppression/existing_suppressions.py`) limits every suppression to what it covered in the base commit.
 
 A fingerprint is `v1:` plus 16 hex digits of a SHA-256 hash of the code, the system, the field path and the check's own
 key. It includes no file name, line, value or message, so a baseline survives edits. Findings in deployment files use

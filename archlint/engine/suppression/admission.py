@@ -1,20 +1,26 @@
 """Decides which ignores and waivers count: all, or with `--new-since` only those that the base revision has too.
 
-With `--allow-new-ignores`, a new one counts if it is exact: it is for one place, and has a reason.
+With `--allow-new-ignores`, a new one counts if it is exact: it is for one place, and has a reason. The reason
+of a comment may name that place.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable
+import os
+import re
+from collections.abc import Callable, Iterable
 from typing import Literal
 
 from archlint.engine.findings.fingerprint import Route, route_steps
 from archlint.engine.findings.needed_ignores import PLACEHOLDER
-from archlint.engine.findings.results import EvidenceRow
+from archlint.engine.findings.results import EvidenceRow, ReportedFinding
 
 Standing = Literal["old", "new", "not-allowed", "not-exact"]
 COUNTING_STANDINGS = ("old", "new")
 EXACT = "exact"
+OWN_COMMENT_NEEDED = "each datastore's data loss needs its own ignore comment"
+_SHARED_COMMENT = f"by this change, but {OWN_COMMENT_NEEDED}"
+SHARED_COMMENT_ROW = EvidenceRow("ignored", _SHARED_COMMENT, "", _SHARED_COMMENT, is_refusal=True)
 
 Admits = Callable[[tuple[str, ...]], Standing]
 """Returns the standing of an ignore or a waiver, given its identity.
@@ -27,6 +33,33 @@ def is_filled_in(reason: str) -> bool:
     """Return whether an ignore has a reason other than the placeholder, after the subject that it may name."""
     _, _, explanation = reason.rpartition(": ")  # as in "billing/ledger: agreed with its team"
     return explanation not in ("", PLACEHOLDER)
+
+
+def subject_name(finding: ReportedFinding) -> str:
+    """Return the address of the finding's subject, or the finding's key if it has no address.
+
+    What lies in another system goes by its name there.
+    """
+    if finding.elsewhere:
+        return finding.elsewhere
+    return finding.key if finding.address is None else str(finding.address)
+
+
+def name_in_its_file(finding: ReportedFinding) -> str:
+    """Return a name such as `stack.json/orders`. An ignore for a name of this form is never reported as unused."""
+    name = finding.component or str(finding.address or finding.path)
+    return re.sub(r"[^\w./-]+", "-", f"{os.path.basename(finding.file)}/{name}")
+
+
+def pattern_of(names: Iterable[str]) -> re.Pattern[str]:
+    """Return a pattern that finds one of these as a whole name in a text.
+
+    `db.orders` matches neither `db.orders2` nor `module.a.db.orders`.
+    """
+    any_name = "|".join(map(re.escape, filter(None, names)))
+    start_of_name = r"(?<![\w./-])"
+    end_of_name = r"(?![\w\[/-]|\.\w)"  # a full stop may follow
+    return re.compile(f"{start_of_name}({any_name}){end_of_name}")
 
 
 def admit_all(identity: tuple[str, ...]) -> Standing:

@@ -143,7 +143,9 @@ class Ignores:
                 use = IgnoreUse(file, ignore.place, ignore.path, ignored.comment, ignored.name, ignore.reason, finding)
                 self.uses.append(use)
                 shared_in = self._shared_file(ignore, finding.system)
-                suppressions.append(Suppressed("inline", ignore.reason or None, is_new=is_new, shared_in=shared_in))
+                reason = ignore.reason or None
+                comment = file, ignore.place.line
+                suppressions.append(Suppressed("inline", reason, is_new=is_new, shared_in=shared_in, comment=comment))
         return deciding_suppression(suppressions)
 
     def _shared_file(self, ignore: Ignore, system: str) -> str:

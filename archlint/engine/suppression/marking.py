@@ -34,7 +34,7 @@ def suppressed(report: Report, suppressors: Sequence[Suppressor]) -> Report:
         return report
     unmarked = report.with_subsumed
     marked = [_mark_if_suppressed(finding, suppressors) for finding in unmarked]
-    accepted = [new for old, new in zip(unmarked, marked, strict=True) if new is not old and _extends_to_cause(new)]
+    accepted = [new for old, new in zip(unmarked, marked, strict=True) if _extends_to_cause(new, old)]
     if accepted:
         from archlint.engine.suppression.one_cause import AcceptedCauses
 
@@ -67,7 +67,8 @@ def _reveal_uncovered(
         if keeps_mark or marked is original:
             hidden.append(marked)
         else:
-            hidden.append(replace(original, is_suppressed_if_shown=True))
+            matches = list(filter(None, (original.suppressed_if_shown, marked.suppressed)))
+            hidden.append(replace(original, suppressed_if_shown=deciding_suppression(matches)))
     return shown, tuple(hidden)
 
 
@@ -105,10 +106,14 @@ def _is_accepted_in_writing(finding: ReportedFinding) -> bool:
     return finding.suppressed is not None and finding.suppressed.by in ("inline", "waiver")
 
 
-def _extends_to_cause(finding: ReportedFinding) -> bool:
-    """Return whether the finding's suppression may also cover other findings with its cause."""
+def _extends_to_cause(finding: ReportedFinding, unmarked: ReportedFinding) -> bool:
+    """Return whether the finding has just got a suppression that may also cover other findings with its cause."""
+    suppression = finding.suppressed
+    earlier = unmarked.suppressed
+    if suppression is None or (earlier is not None and earlier == suppression and not earlier.is_extended):
+        return False
     # A baseline doesn't cover new components, and an ignore for one edit doesn't cover other edits.
-    return finding.suppressed is not None and not finding.suppressed.is_for_edit and _is_accepted_in_writing(finding)
+    return finding is not unmarked and not suppression.is_for_edit and _is_accepted_in_writing(finding)
 
 
 def _mark_if_suppressed(finding: ReportedFinding, suppressors: Sequence[Suppressor]) -> ReportedFinding:
@@ -124,23 +129,24 @@ def _mark_if_suppressed(finding: ReportedFinding, suppressors: Sequence[Suppress
 
 
 def deciding_suppression(suppressions: Sequence[Suppressed]) -> Suppressed | None:
-    """Return the suppression to report, which is normally the first, or None if there is none.
+    """Return the suppression to report, with the other ignores and waivers as its `others`, or None if there is none.
 
-    If the first is shared between environments or extended from another finding, prefer an ignore or waiver written for
-    this finding.
+    That is normally the first. If the first is shared between environments or extended from another finding, prefer an
+    ignore or waiver written for this finding.
     """
     if not suppressions:
         return None
-    first = suppressions[0]
-    if not first.shared_in and not first.is_extended:
-        return first
+    deciding = suppressions[0]
     written = [suppression for suppression in suppressions if suppression.by in ("inline", "waiver")]
+    if deciding.shared_in or deciding.is_extended:
+        deciding = min(written, key=_directness)
+    others = tuple(match for other in written if other is not deciding for match in other.with_others)
+    return replace(deciding, others=(*deciding.others, *others)) if others else deciding
 
-    def directness(candidate: Suppressed) -> tuple[bool, bool, bool]:
-        """Sort by: written at this finding, then for this environment alone, then added by the change."""
-        return candidate.is_extended, bool(candidate.shared_in), not candidate.is_new
 
-    return min(written, key=directness)
+def _directness(suppression: Suppressed) -> tuple[bool, bool, bool]:
+    """Sort by: written at this finding, then for this environment alone, then added by the change."""
+    return suppression.is_extended, bool(suppression.shared_in), not suppression.is_new
 
 
 def with_findings(report: Report, findings: Iterable[ReportedFinding]) -> Report:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from archlint.engine.findings.priority import loses_stored_data, store_of
 from archlint.engine.findings.results import Cause, ReportedFinding
 from archlint.engine.reporting.causes import is_cause_of_target, is_source_line_cause, shared_value
 from archlint.engine.suppression.shared_values import names_all
@@ -32,17 +33,27 @@ class AcceptedCauses:
             return finding
         # Prefer a new ignore, because the gate doesn't extend an old one to a place that the change adds.
         suppression = max(suppressions, key=lambda candidate: candidate.is_new)
-        is_ignore_comment = suppression.by == "inline"
-        return replace(finding, suppressed=replace(suppression, is_extended=is_ignore_comment))
+        is_extended = suppression.by == "inline"
+        others = tuple(
+            replace(other, is_extended=is_extended) for other in suppression.others if other.by == suppression.by
+        )
+        return replace(finding, suppressed=replace(suppression, is_extended=is_extended, others=others))
 
     def covering(self, finding: ReportedFinding) -> Iterator[ReportedFinding]:
         """Yield the accepted findings whose ignore or waiver accepts this finding too."""
         for cause in finding.causes:
             for accepted in self._by_cause.get((finding.code, *cause), ()):
-                if finding.severity > accepted.severity:
+                if finding.severity > accepted.severity or _needs_own_comment(finding, accepted):
                     continue
                 if _follows_from(finding, accepted) or _ignore_extends_to(finding, accepted, cause):
                     yield accepted
+
+
+def _needs_own_comment(finding: ReportedFinding, accepted: ReportedFinding) -> bool:
+    """Return whether a change adds the ignore comment on `accepted`, and the finding risks another store's data."""
+    suppression = accepted.suppressed
+    is_new_comment = suppression is not None and suppression.by == "inline" and suppression.is_new
+    return is_new_comment and loses_stored_data(finding) and store_of(finding) != store_of(accepted)
 
 
 def _follows_from(finding: ReportedFinding, accepted: ReportedFinding) -> bool:

@@ -11,6 +11,7 @@ import datetime
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import takewhile
 
+from archlint.engine.findings.needed_ignores import PLACEHOLDER
 from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
 from archlint.engine.findings.sites import Site
 from archlint.engine.running.worse import has_worsened
@@ -166,12 +167,13 @@ def _waiver_identity(
 ) -> tuple[str, ...]:
     """Return the key that tells whether the base revision already had this waiver.
 
-    A waiver is new if any of its terms changes, or if it didn't cover the checked production before.
+    A waiver is new if its reason or any of its terms changes, or if it didn't cover the checked production before.
     """
     spec = waiver.spec
-    terms = (spec.path, target, spec.until, spec.at, covers_production, bool(spec.productions))
+    terms = (spec.path, target, spec.until, spec.at, spec.reason, covers_production, bool(spec.productions))
     names_one_element = len(route) > 1 and not any(part.any for part in route)
-    return ("waiver", waiver.system.name, *map(str, terms), EXACT if names_one_element else "")
+    is_exact = names_one_element and spec.reason != PLACEHOLDER
+    return ("waiver", waiver.system.name, *map(str, terms), EXACT if is_exact else "")
 
 
 def _is_prefix_of(route: Sequence[FieldPathStep], path: Sequence[FieldPathStep]) -> bool:

@@ -31,7 +31,6 @@ def change_counts(report: Report, since: Since, shown: Sequence[ReportedFinding]
         "suppressed": len(accepted_by_change(report)),
         "fixed": len(since.fixed),
         "no longer checked": len(since.no_longer_judged),
-        "suppressed but worse": len(accepted_worse(since)),
     }
     new = len(shown) - worse
     parts = [counted(new, "new finding")] if new else []
@@ -115,12 +114,6 @@ def _waiver_text(waiver: DatedWaiver) -> str:
     return text
 
 
-def accepted_worse(since: Since) -> tuple[ReportedFinding, ...]:
-    """Return the findings that were accepted earlier and are now worse, one for each cause."""
-    # `distinct_findings` drops suppressed findings, so clear that mark first.
-    return distinct_findings(replace(finding, suppressed=None) for finding in since.accepted_worse)
-
-
 def documented_findings(since: Since) -> list[ReportedFinding]:
     """Return the warnings and errors that pass because the change only documents them."""
     return _worst_first(since.documented)
@@ -181,9 +174,6 @@ def change_lines(
         yield f"Suppressed: {finding_line(finding, is_brief=is_brief)} Reason: {reason}"
     yield from waiver_lines(report, since)
     yield from (f"{sentence}." for sentence in since.switched_off)
-    for finding in accepted_worse(since):
-        line = f"Suppressed earlier, but now worse: {finding_line(finding, is_brief=is_brief)}"
-        yield with_changed_values(line, finding)
     if documented := documented_findings(since):
         yield from map(_short_documented_line if is_brief else documented_line, documented)
         yield _CONFIRM_EXISTING

@@ -82,7 +82,7 @@ def _since_json(report: Report, since: Since) -> str:
             "differs": not since.is_same,
             "worse": sorted(since.worse),
             "accepted": [finding.fingerprint for finding in report.newly_accepted],
-            "accepted_worse": [finding.fingerprint for finding in since.accepted_worse],
+            "accepted_worse": [],
             "revealed": [finding.fingerprint for finding in since.revealed],
             "fixed": list(fixed),
             "no_longer_judged": [_unchecked_finding_json(unchecked) for unchecked in since.no_longer_judged],

@@ -292,9 +292,7 @@ _SINCE = _closed_object(
 )
 _SINCE = _with_optional(
     _SINCE,
-    accepted_worse=_list(
-        "Fingerprints of findings that got worse under an existing ignore comment or waiver", {"type": "string"}
-    ),
+    accepted_worse=_list("Always empty. A suppressed finding that gets worse is listed in `worse`", {"type": "string"}),
     deleted_values=_list("Values that the change deletes, if no check covered the deletion", _EDIT),
 )
 _WAIVER: dict[str, Schema] = {

@@ -23,7 +23,7 @@ pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 PRIMARY = "prod-eu"
 ADDITIONAL = "prod-us"
 VERDICT = re.compile(r"(?m)^(?:Passed|Failed|Incomplete|Needs review|No verdict)\b")
-FINGERPRINT_LISTS = ("worse", "accepted", "accepted_worse", "revealed")
+FINGERPRINT_LISTS = ("worse", "accepted", "revealed")
 
 
 class Edit(NamedTuple):
@@ -311,7 +311,7 @@ def test_random_edits_have_the_same_result_in_each_environment(result_in, layout
         ("reveal risky backups", "revealed"),
         ("weaken and suppress lease", "accepted"),
         ("worsen lease", "worse"),
-        ("worsen suppressed lease", "accepted_worse"),
+        ("worsen suppressed lease", "worse"),
         ("resize the database", "cautions"),
         ("delete an unchecked value", "deleted_values"),
     ],

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import fingerprint, route_steps
+from archlint.engine.findings.priority import loses_stored_data
 from archlint.engine.findings.results import Edit
 from archlint.engine.gate.attribution.edit_words import edit_of_listed
 from archlint.engine.gate.change_checks.hidden_findings import hiding_manifests
@@ -52,9 +53,16 @@ class ManifestFindings:
             is_unnamed_safeguard = listed.effect == "weakened" and not listed.effect_name
             if is_unnamed_safeguard and listed not in risk_messages:
                 continue
-            subject = self._subject(listed, edits[0], risk_messages.get(listed, ""))
-            no_deployment_files = Revisions(Production(), Production())
-            yield self._run_checks_on(listed, edits[0], subject, no_deployment_files)
+            yield from self._runs_on_group(listed, edits, risk_messages.get(listed, ""))
+
+    def _runs_on_group(self, listed: ListedEdit, edits: Sequence[ClassifiedEdit], shown: str) -> list[ChangeCheckRun]:
+        """Return one run for the edits of one line, or one for each store if they risk data."""
+        no_deployment_files = Revisions(Production(), Production())
+        run = self._run_checks_on(listed, edits[0], self._subject(listed, edits[0], shown), no_deployment_files)
+        if len(edits) == 1 or not any(map(loses_stored_data, run.findings)):
+            return [run]
+        alone = (group for edit in edits for group in self._change.edit_list.grouped([edit]))
+        return [run for group in alone for run in self._runs_on_group(*group, shown)]
 
     def _subject(self, listed: ListedEdit, edit: ClassifiedEdit, shown: str) -> EditedField:
         """Return the edit as a subject for checks. `shown` is the message that its worst value causes, or ""."""

@@ -7,7 +7,7 @@ from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import route_steps
-from archlint.engine.findings.priority import LOSS_OF_DATA
+from archlint.engine.findings.priority import LOSS_OF_DATA, loses_stored_data, store_of
 from archlint.engine.gate.deciding.fixed_findings import FixedFindings
 from archlint.plugin import WARNING, Check, Trait
 from archlint.records import replace
@@ -26,8 +26,7 @@ _Line = tuple[str, int]
 def without_repeated_findings(report: Report, new_findings: NewFindings) -> Report:
     """Return the report without the weakenings, cuts and losses that repeat another finding or go with a fix."""
     change = new_findings.change
-    reporting = (finding for finding in report.findings if not _has_spread_since_suppressed(finding, new_findings))
-    new = [replace(finding, suppressed=None) for finding in reporting if new_findings.is_new(finding)]
+    new = [replace(finding, suppressed=None) for finding in report.findings if new_findings.is_new(finding)]
     advice = advice_among(new, report, change.context.request.block)
     replaced = _repeated_weakenings(new, lambda finding: change.with_edits(finding).edits, advice)
     for kept, repeat in _repeated_lost_consumers(new, change.codes_of_changes):
@@ -50,11 +49,6 @@ def advice_among(findings: Sequence[ReportedFinding], report: Report, selectors:
 
     checks = {rule.definition.code: rule.definition for rule in report.rules if isinstance(rule.definition, Check)}
     return {finding.fingerprint for finding in findings if not can_block(finding, checks.get(finding.code), selectors)}
-
-
-def _has_spread_since_suppressed(finding: ReportedFinding, new_findings: NewFindings) -> bool:
-    """Return whether the finding's ignore or waiver predates its new harm, so nobody has decided on that edit."""
-    return finding.suppressed is not None and not finding.suppressed.is_new and new_findings.has_new_harm(finding)
 
 
 def _repairing_cuts(new: Iterable[ReportedFinding], fixed: Iterable[ReportedFinding]) -> set[str]:
@@ -87,12 +81,16 @@ def _repeated_weakenings(
         if not _may_repeat(finding) and finding.severity >= WARNING and finding.harm:
             for line in _edited_lines(finding, edits_of(finding)):
                 reporters[line].add(finding.fingerprint)
+    stores = {loss.fingerprint: store_of(loss) for loss in new if loss.component and loses_stored_data(loss)}
     replaced: dict[str, tuple[ReportedFinding, ...]] = {}
     for finding in sorted(weakenings, key=_precedence):
         edits = edits_of(finding)
         # With several edits it is unclear which caused the finding, so its own line is used.
         lines = _edited_lines(finding, edits if len(edits) == 1 else ())
         others = {fingerprint for line in lines for fingerprint in reporters[line]}
+        if finding.fingerprint in stores:  # each store's data needs its own decision
+            own = stores[finding.fingerprint]
+            others = {fingerprint for fingerprint in others if stores.get(fingerprint, own) == own}
         if finding.severity < WARNING:  # a cut makes the verdict "Incomplete", which advice in its place wouldn't
             others -= advice
         for fingerprint in others:

@@ -56,7 +56,7 @@ class DocumentedRisks:
         if base is None or base.severity < finding.severity or with_old_peaks.existed_before(finding):
             return False
         # A waiver's `at` is a limit that a team has chosen, so it holds whatever the cause is.
-        if base.suppressed and has_worsened(finding.exposure, base.suppressed.at):
+        if base.suppressed and has_worsened(finding.exposure, base.suppressed.highest_at):
             return False
         if not self._existed_with((*self._documenting_values, *self._updated_peaks), finding):
             return False

@@ -6,12 +6,14 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.findings.priority import by_urgency
+from archlint.engine.findings.priority import by_urgency, is_data_loss, is_single_point
 from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
 from archlint.engine.gate.deciding.reasons import NotNewReason, documented_risks_of, why_not_new
 from archlint.engine.reporting.causes import distinct_findings
+from archlint.engine.running.worse import has_worsened
 from archlint.engine.suppression.worsened_findings import AcceptedLevel
 from archlint.plugin import WARNING
+from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.gate.revision_pair import RevisionPair
@@ -68,6 +70,18 @@ class NewFindings:
         documented = documented_risks_of(self.change) if self.is_documented(finding) else None
         return documented is not None and documented.is_worsened_by_peaks(finding)
 
+    def is_within_level(self, finding: ReportedFinding, suppression: Suppressed) -> bool:
+        """Return whether a waiver's `at` covers the finding. It never covers a newly affected flow or write."""
+        level = suppression.highest_at
+        if level is None or finding.exposure is None or has_worsened(finding.exposure, level):
+            return False
+        matching = self.change.matching
+        if finding.fingerprint in matching.base_finding_of:
+            return not matching.has_blocking_new_harm(finding)
+        # The exposure of an outage or a loss doesn't say whom it affects. A waiver that names no environment was
+        # written for those that had the risk.
+        return not (is_single_point(finding) or is_data_loss(finding) or suppression.shared_in)
+
     def among(self, report: Report) -> list[ReportedFinding]:
         """Return the report's unsuppressed findings that are new, without manifest errors."""
         findings = (finding for finding in report.unsuppressed if finding.code not in MANIFEST_ERRORS)
@@ -105,7 +119,8 @@ class NewFindings:
             in_trial = trial_to_head.base_finding_of.get(finding.fingerprint)
             if not in_trial:
                 continue
-            if finding.suppressed or (finding.severity >= WARNING and self.is_new(finding)):
+            is_accepted = finding.suppressed is not None and finding.suppressed.is_new
+            if is_accepted or (finding.severity >= WARNING and self.is_new(finding)):
                 known.add(in_trial.fingerprint)
         findings = [finding for finding in self._new_in(trial) if finding.harm and finding.severity >= WARNING]
         unreported = [finding for finding in findings if finding.fingerprint not in known]
@@ -114,8 +129,12 @@ class NewFindings:
     def _new_in(self, trial: RevisionSnapshot) -> Iterator[ReportedFinding]:
         """Yield the findings that would be new if the head revision were this trial."""
         change = self.change.with_other_head(trial)
-        for finding in NewFindings(change).among(trial.report):
-            # A trial's rewritten manifests have no ignore comments, so skip the findings that the base suppresses.
+        in_trial = NewFindings(change)
+        for finding in trial.report.findings:
+            if finding.code in MANIFEST_ERRORS or not in_trial.is_new(finding):
+                continue
+            # A trial applies even the waivers that the change may not add, so take the level from the base.
             base_finding = change.matching_as_written.base_finding_of.get(finding.fingerprint)
-            if base_finding is None or not base_finding.suppressed:
-                yield finding
+            suppression = base_finding.suppressed if base_finding else None
+            if suppression is None or not in_trial.is_within_level(finding, suppression):
+                yield replace(finding, suppressed=None)

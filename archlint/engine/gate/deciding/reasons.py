@@ -44,6 +44,7 @@ if TYPE_CHECKING:
     from archlint.production.model import Production
 
 _MIN_SIBLINGS = 2
+REACHES_MORE_FLOWS = "it only reaches more flows, which doesn't block for this risk"
 
 
 @dataclass(frozen=True, slots=True)
@@ -425,7 +426,7 @@ REASONS = (
     # The same risk, no worse. These come first, so that no other reason lists a finding that nobody needs to hear of.
     NotNewReason("already existed at {revision}", _existed_before, is_listed=False, for_changes=True),
     NotNewReason("only names or formatting changed", _has_same_facts, is_listed=False),
-    NotNewReason("it only reaches more flows, which doesn't block for this risk", _only_reaches_more_flows),
+    NotNewReason(REACHES_MORE_FLOWS, _only_reaches_more_flows),
     # Production had the risk, whatever the change edits.
     NotNewReason("it already exists on the merged branch", None, for_changes=True),
     NotNewReason("the change adds the first manifest", _is_in_first_manifest),

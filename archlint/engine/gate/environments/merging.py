@@ -105,7 +105,6 @@ def contribution_of(result: EnvironmentResult) -> list[object]:
         *report.newly_accepted,
         *summary.fixed,
         *summary.revealed,
-        *summary.accepted_worse,
         *(unchecked.finding for unchecked in summary.no_longer_checked),
     )
     return [*map(_equality_key, findings), *result.new_notes, *report.faults, *report.source_error_records]
@@ -151,9 +150,8 @@ def _is_suppressed_in(report: Report, finding: ReportedFinding) -> bool:
 def _new_findings_of(
     pair: ProductionPair, other: EnvironmentResult, primary: EnvironmentResult
 ) -> Iterator[ReportedFinding]:
-    """Yield the findings that the change adds, suppresses, reveals or makes worse in an additional environment."""
+    """Yield the findings that the change adds, suppresses or reveals in an additional environment."""
     yield from other.summary.revealed
-    yield from other.summary.accepted_worse
     is_new_environment = pair.before is None
     for finding in (*other.report.unsuppressed, *other.report.newly_accepted):
         # How well the manifest fits is reported only for the primary environment.
@@ -289,7 +287,6 @@ MERGE_RULES: Mapping[str, Callable[[Any, Any], Any]] = {
     "fixed": _union,
     "revealed": _union,
     "documented": _union,
-    "accepted_worse": _union,
     "no_longer_checked": _union_of_unchecked,
     "cautions": distinct,
     "edits": _merge_edits,

@@ -8,8 +8,8 @@ from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from archlint.engine.findings.needed_ignores import NeededIgnore
 from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding, UncheckedFinding
 from archlint.engine.gate.result import EnvironmentResult
-from archlint.engine.gate.suppression.new_ignores import subject_name
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
+from archlint.engine.suppression.admission import subject_name
 from archlint.files.gitignore import Rules
 from archlint.files.inventory import is_excluded_part, part_id
 from archlint.plugin import INFO, Trait

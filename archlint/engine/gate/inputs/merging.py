@@ -28,9 +28,6 @@ def merged_reports(of_files: Report, of_manifests: Report, added: Mapping[str, S
     """Return one report with the results of both comparisons. The change adds the manifests of the `added` systems."""
     findings = joined_findings(of_files, of_manifests, added)
     since = _merged_since(of_files, of_manifests, added)
-    # A new finding that an older comment in the other file accepts must not pass unnamed.
-    new = {finding.fingerprint for report in (of_files, of_manifests) for finding in report.unsuppressed}
-    covered = [finding for finding in findings if finding.fingerprint in new and _is_already_accepted(finding)]
     sources = {**of_files.sources, **of_manifests.sources}
     rules = {rule.definition.code: rule for report in (of_files, of_manifests) for rule in report.rules}
     has_live = of_manifests.inventory is not None
@@ -39,7 +36,7 @@ def merged_reports(of_files: Report, of_manifests: Report, added: Mapping[str, S
     no_verdict = "" if has_files and not of_manifests.gaps else of_manifests.summary.no_verdict
     report = replace(
         of_manifests,
-        since=replace(since, accepted_worse=(*since.accepted_worse, *covered)),
+        since=since,
         summary=replace(of_manifests.summary, files=len(sources), components=components, no_verdict=no_verdict),
         missing_fields=LazyRows(lambda: (*of_files.missing_fields, *of_manifests.missing_fields)),
         sources=sources,
@@ -52,11 +49,6 @@ def merged_reports(of_files: Report, of_manifests: Report, added: Mapping[str, S
         source_error_records=distinct(of_files.source_error_records, of_manifests.source_error_records),
     )
     return with_findings(report, findings)
-
-
-def _is_already_accepted(finding: ReportedFinding) -> bool:
-    suppression = finding.suppressed
-    return suppression is not None and suppression.by in ("inline", "waiver") and not suppression.is_new
 
 
 def _merged_since(files_report: Report, manifests_report: Report, added: Mapping[str, Site]) -> Since:
@@ -79,7 +71,6 @@ def _merged_since(files_report: Report, manifests_report: Report, added: Mapping
         fixed=_union(of_files.fixed, of_manifests.fixed, files_report),
         revealed=_union(of_files.revealed, revealed, files_report),
         documented=_union(of_files.documented, documented, files_report),
-        accepted_worse=_union(of_files.accepted_worse, of_manifests.accepted_worse, files_report),
         no_longer_judged=(*of_files.no_longer_judged, *of_manifests.no_longer_judged),
         edits=LazyRows(lambda: (*of_files.edits, *own_edits)),
         named_edits=distinct(of_files.named_edits, of_manifests.named_edits),

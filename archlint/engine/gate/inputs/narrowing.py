@@ -37,7 +37,6 @@ def narrowed(report: Report, split: InputSplit) -> Report:
         fixed=kept(since.fixed),
         revealed=kept(since.revealed),
         documented=kept(since.documented),
-        accepted_worse=kept(since.accepted_worse),
         no_longer_judged=tuple(unchecked for unchecked in since.no_longer_judged if counts(unchecked.finding)),
         edits=LazyRows(lambda: (edit for edit in since.edits if split.includes(edit.file))),
         named_edits=tuple(edit for edit in since.named_edits if split.includes(edit.file)),

@@ -22,11 +22,10 @@ _Field = tuple[str, ...]
 
 
 class RiskPair(NamedTuple):
-    """One risk in both comparisons. It `is_certain` on one line, or for one name below the manifest's folder."""
+    """One risk in both comparisons."""
 
     in_files: ReportedFinding
     in_manifest: ReportedFinding
-    is_certain: bool
 
     @property
     def is_on_one_line(self) -> bool:
@@ -43,10 +42,10 @@ def risk_pairs(
     by_name = _Namesakes(in_manifests, of_files)
     for finding in in_files:
         on_line = [twin for twin in by_line.get(line_of(finding), ()) if _is_one_risk_on_line(finding, twin)]
-        yield from (RiskPair(finding, twin, is_certain=True) for twin in on_line)
-        namesakes, is_certain = by_name.of(finding)
+        yield from (RiskPair(finding, twin) for twin in on_line)
+        namesakes = by_name.of(finding)
         fields = _fields(finding, of_files) if namesakes else ()
-        yield from (RiskPair(finding, twin, is_certain) for twin in namesakes if _is_one_risk(finding, fields, twin))
+        yield from (RiskPair(finding, twin) for twin in namesakes if _is_one_risk(finding, fields, twin))
 
 
 def is_weakening(finding: ReportedFinding) -> bool:
@@ -69,18 +68,18 @@ class _Namesakes:
         self._deployed = {normal(name) for site in sites for name in site.whole_components}
         self._files = [file for site in sites for file in site.files if not is_manifest(os.path.basename(file))]
 
-    def of(self, finding: ReportedFinding) -> tuple[list[ReportedFinding], bool]:
-        """Return one manifest's findings on the finding's component, and whether they are certain to be about it."""
+    def of(self, finding: ReportedFinding) -> list[ReportedFinding]:
+        """Return one manifest's findings on the finding's component."""
         name = normal(finding.component)
-        if certain := _of_nearest_manifest(self._by_name.get(name, ()), finding.file):
-            return certain, True
+        if same_name := _of_nearest_manifest(self._by_name.get(name, ()), finding.file):
+            return same_name
         # A release or a namespace often adds a prefix, as in `production-web`.
         for short_name in (short for short in self._by_name if name.endswith(f"-{short}")):
             if self._is_only_candidate(short_name):
-                return _of_nearest_manifest(self._by_name[short_name], finding.file), False
+                return _of_nearest_manifest(self._by_name[short_name], finding.file)
         # A manifest in a folder such as `docs` has no deployment files of its own.
         elsewhere = [twin for twin in self._by_name.get(name, ()) if not self._has_own_files(twin.file)]
-        return elsewhere if len({twin.file for twin in elsewhere}) == 1 else [], False
+        return elsewhere if len({twin.file for twin in elsewhere}) == 1 else []
 
     def _is_only_candidate(self, short_name: str) -> bool:
         return sum(f"-{name}".endswith(f"-{short_name}") for name in self._deployed) == 1

@@ -18,19 +18,13 @@ if TYPE_CHECKING:
 
 def joined_findings(of_files: Report, of_manifests: Report, added: Container[str]) -> list[ReportedFinding]:
     """Return the findings of both comparisons, with each shared risk once. The change adds the `added` systems."""
-    assert of_files.since is not None
-    assert of_manifests.since is not None
     pairs = list(risk_pairs(of_files.findings, of_manifests.findings, of_files))
     joining = _Joining([*of_files.findings, *of_manifests.findings], pairs)
     for pair in pairs:
-        joining.accept(pair, pair.in_files, pair.in_manifest, of_manifests.since.worse)
-    has_several_productions = any(site.other_productions for site in of_files.scope.sites.values())
+        joining.accept(pair, pair.in_files, pair.in_manifest)
     for pair in pairs:
-        suppression = pair.in_manifest.suppressed
-        # An older comment may have been meant for another environment, and a first manifest can't vouch for its change.
-        is_ambiguous = has_several_productions and suppression is not None and not suppression.is_new
-        if pair.in_manifest.system not in added and not is_ambiguous:
-            joining.accept(pair, pair.in_manifest, pair.in_files, of_files.since.worse)
+        if pair.in_manifest.system not in added:  # a first manifest can't vouch for its change
+            joining.accept(pair, pair.in_manifest, pair.in_files)
     for pair in pairs:
         joining.show_once(pair)
     return [*joining.remaining(of_files.findings), *map(_with_own_causes, joining.remaining(of_manifests.findings))]
@@ -51,23 +45,20 @@ class _Joining:
         repeats = repeats_by_main_finding(findings)
         self._naming_more = {main for main, named in repeats.items() if not unpaired_ids.isdisjoint(map(id, named))}
 
-    def accept(self, pair: RiskPair, twin: ReportedFinding, finding: ReportedFinding, worse: Container[str]) -> None:
-        """Suppress the finding if an ignore or a waiver accepts its twin, and that hides no other risk."""
+    def accept(self, pair: RiskPair, twin: ReportedFinding, finding: ReportedFinding) -> None:
+        """Suppress the finding if a new ignore or waiver accepts its twin, and that hides no other risk."""
         suppression = self._accepted.get(id(twin), twin).suppressed
-        if finding.suppressed or suppression is None or suppression.by not in ("inline", "waiver"):
+        if finding.suppressed or suppression is None or not suppression.is_new:
             return
         if _hidden_risks(finding) or not _stands_for(twin, finding):
             return
         # Through the manifest, a comment in a deployment file reaches a weakening on its line, but no other overlay.
         if id(twin) in self._accepted and self._accepted_at[id(twin)] != line_of(finding):
             return
-        # An older decision only covers the same check on the same thing, at the level that it had.
-        is_no_worse = finding.severity <= twin.severity and finding.fingerprint not in worse
-        if suppression.is_new or (pair.is_certain and twin.code == finding.code and is_no_worse):
-            self._accepted[id(finding)] = replace(finding, suppressed=suppression, needed_ignores=(), ignore_choices=())
-            self._accepted_at[id(finding)] = line_of(twin)
-            if pair.is_on_one_line or id(twin) in self._accepted:
-                self._repeated.add(id(finding))
+        self._accepted[id(finding)] = replace(finding, suppressed=suppression, needed_ignores=(), ignore_choices=())
+        self._accepted_at[id(finding)] = line_of(twin)
+        if pair.is_on_one_line or id(twin) in self._accepted:
+            self._repeated.add(id(finding))
 
     def show_once(self, pair: RiskPair) -> None:
         """Keep only the finding that says more, unless the other one is needed too."""

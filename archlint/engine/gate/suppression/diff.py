@@ -39,6 +39,12 @@ class SuppressionDiff:
         """Return the `this edit:` ignores that the change adds to a file."""
         return [ignore for ignore in self._added_to(name) if ignore.is_for_edit]
 
+    def is_in_base(self, name: str, line: int) -> bool:
+        """Return whether the base version of a file has the ignore that is now on this line."""
+        ignores = self._ignores_in(name)
+        in_base = set(map(_wording, ignores.base))
+        return any(ignore.line == line and _wording(ignore) in in_base for ignore in ignores.head)
+
     def _added_to(self, name: str) -> list[WrittenIgnore]:
         """Return all ignores that the change adds to a file.
 

@@ -6,12 +6,12 @@ from collections.abc import Callable, Iterator
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.needed_ignores import PLACEHOLDER, THIS_EDIT, NeededIgnore
-from archlint.engine.findings.priority import is_data_loss
+from archlint.engine.findings.priority import loses_stored_data, store_of
 from archlint.engine.findings.results import EvidenceRow, ReportedFinding, Suppressed
 from archlint.engine.gate.suppression.diff import SuppressionDiff
-from archlint.engine.suppression.admission import not_counted_row
+from archlint.engine.suppression.admission import OWN_COMMENT_NEEDED, not_counted_row
 from archlint.manifest.text.credentials import without_credentials
-from archlint.plugin import WARNING, Trait
+from archlint.plugin import WARNING
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -80,17 +80,12 @@ class EditIgnores:
         if lasting.waiver:
             return "a risk that got worse needs a waiver, which records its level"
         group = self._groups.find(finding)
-        if group is not None and _loses_stored_data(finding) and len(self._stores_at_risk(group)) > 1:
-            return "each datastore's data loss needs its own ignore comment"
+        if group is not None and loses_stored_data(finding) and len(self._stores_at_risk(group)) > 1:
+            return OWN_COMMENT_NEEDED
         return ""
 
     def _stores_at_risk(self, group: EditGroup) -> set[tuple[str, str]]:
-        losses = filter(_loses_stored_data, self._groups.members(group))
-        return {(loss.system, loss.component or str(loss.address or loss.path)) for loss in losses}
-
-
-def _loses_stored_data(finding: ReportedFinding) -> bool:
-    return is_data_loss(finding) and Trait.DUPLICATE_WRITE not in finding.traits
+        return set(map(store_of, filter(loses_stored_data, self._groups.members(group))))
 
 
 def _has_reason(ignore: WrittenIgnore) -> bool:

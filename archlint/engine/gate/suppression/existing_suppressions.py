@@ -1,4 +1,4 @@
-"""Follows the existing ignores and waivers through a change that widens them, moves them, or leaves them unused."""
+"""Limits the existing ignores and waivers to what they covered in the base, and follows those that move or end."""
 
 from __future__ import annotations
 
@@ -6,11 +6,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import route_steps
-from archlint.engine.findings.results import EvidenceRow
-from archlint.engine.gate.matching.finding_keys import is_worse_for_gate
+from archlint.engine.findings.results import EvidenceRow, FindingRemark, Suppressed, with_remarks
 from archlint.engine.gate.suppression.diff import SuppressionDiff
-from archlint.engine.suppression.admission import is_filled_in
-from archlint.manifest.text.credentials import without_credentials
+from archlint.engine.gate.suppression.new_ignores import ChangeSuppressions
+from archlint.engine.suppression.admission import SHARED_COMMENT_ROW, is_filled_in, not_counted_row
+from archlint.engine.suppression.marking import deciding_suppression
+from archlint.engine.suppression.one_cause import AcceptedCauses
 from archlint.plugin import INFO, Trait
 from archlint.records import replace
 
@@ -18,143 +19,119 @@ if TYPE_CHECKING:
     from archlint.engine.findings.results import Report, ReportedFinding
     from archlint.engine.gate.deciding.new_findings import NewFindings
     from archlint.engine.gate.matching.findings import FindingMatches
-    from archlint.engine.gate.revision_pair import RevisionPair
 
 
 def with_existing_suppressions(report: Report, new_findings: NewFindings) -> Report:
-    """Return the report in which each existing ignore and waiver covers what it was written for, and no more."""
-    return _with_followed_suppressions(_with_narrowed_suppressions(report, new_findings), new_findings.change)
+    """Return the report in which an existing ignore or waiver only suppresses what wouldn't be new without it."""
+    matched = _MatchedSuppressions(report, new_findings)
+    findings = tuple(map(matched.decided, report.findings))
+    subsumed = tuple(map(matched.decided, report.subsumed))
+    # A finding that has lost its own suppression may have the cause of one that the change accepts.
+    accepted = (finding for finding in (*findings, *subsumed) if finding.suppressed and finding.suppressed.is_new)
+    causes = AcceptedCauses(accepted)
+    findings = tuple(map(causes.extend_to, findings))
+    subsumed = tuple(causes.extend_to(finding) if finding.hidden_by else finding for finding in subsumed)
+    change = new_findings.change
+    findings = _with_unused_as_info(findings, change.base.report, change.matching_as_written)
+    return replace(report, findings=findings, subsumed=subsumed)
 
 
-def _with_narrowed_suppressions(report: Report, new_findings: NewFindings) -> Report:
-    """Return the report without the ignores and waivers of new findings that were written for another place."""
+class _MatchedSuppressions:
+    """Decides which of the ignores and waivers that match a finding in the head still suppress it."""
 
-    def narrowed(finding: ReportedFinding) -> ReportedFinding:
-        if finding.suppressed is None:
+    def __init__(self, report: Report, new_findings: NewFindings) -> None:
+        self._new_findings = new_findings
+        self._change = new_findings.change
+        self._is_allowed = self._change.context.request.allow_new_ignores
+        self._diff = self._change.analysis(SuppressionDiff)
+        self._suggestions = ChangeSuppressions(report, new_findings)
+
+    def decided(self, finding: ReportedFinding) -> ReportedFinding:
+        if hidden := finding.suppressed_if_shown:
+            is_kept = not self._new_findings.is_new(finding) or self._covering(finding, hidden)
+            finding = finding if is_kept else replace(finding, suppressed_if_shown=None)
+        suppression = finding.suppressed
+        if suppression is None:
             return finding
-        change = new_findings.change
-        shown = _without_shared_suppression(_without_existing_ignore(finding, change), change)
-        return shown if shown is not finding and new_findings.is_new(shown) else finding
+        if not self._new_findings.is_new(finding) and not self._new_findings.is_documented(finding):
+            return replace(finding, suppressed=self._as_in_base(finding, suppression))
+        if covering := self._covering(finding, suppression):
+            return replace(finding, suppressed=covering)
+        shown = replace(finding, suppressed=None)
+        return self._with_refusal(shown, suppression) if self._new_findings.is_new(finding) else shown
 
-    findings = tuple(map(narrowed, report.findings))
-    return replace(report, findings=findings, subsumed=tuple(map(narrowed, report.subsumed)))
+    def _covering(self, finding: ReportedFinding, suppression: Suppressed) -> Suppressed | None:
+        """Return the match that the change adds, or else the waiver that records the finding's level, or None."""
+        matches = suppression.with_others
+        added = [replace(match, is_new=True) for match in matches if self._accepts(match, finding)]
+        recorded = [match for match in matches if self._new_findings.is_within_level(finding, match)]
+        return deciding_suppression(added or recorded)
 
+    def _accepts(self, match: Suppressed, finding: ReportedFinding) -> bool:
+        return self._is_added(match, finding) and self._refusal_of(match, finding) is None
 
-def _without_existing_ignore(finding: ReportedFinding, change: RevisionPair) -> ReportedFinding:
-    """Return the finding unsuppressed if it is only covered by an existing ignore that was meant for another risk."""
-    suppression = finding.suppressed
-    if suppression is None or suppression.by != "inline" or suppression.is_new:
-        return finding
-    base_finding = change.matching_as_written.base_finding_of.get(finding.fingerprint)
-    was_suppressed = base_finding is not None and base_finding.suppressed is not None
-    duplicates_new_write = _duplicates_another_write(finding, change)
-    if was_suppressed and not duplicates_new_write:
-        return finding
+    def _is_added(self, match: Suppressed, finding: ReportedFinding) -> bool:
+        """Return whether the change writes this ignore or waiver, or gives it another reason or level."""
+        is_new = match.is_new and not self._had_it_in_base(finding, match)
+        if match.by == "waiver":
+            return is_new
+        # `is_new` only says that the base had no such comment for this element. It misses a rewritten reason, and
+        # is also set for an old comment that reaches a new element or environment.
+        file, line = match.comment
+        if file in self._change.context.changed and any(ignore.line == line for ignore in self._diff.new_ignores(file)):
+            return True
+        return is_new and not self._diff.is_in_base(file, line)
 
-    is_ignored_from_other_place = suppression.is_extended
-    if is_ignored_from_other_place:
-        return _unsuppressed(finding, "ignored", change)
-    was_meant_for_other_risk = duplicates_new_write or _shares_line_with_base_finding(finding, change)
-    if not was_meant_for_other_risk:
-        return finding
+    def _refusal_of(self, added: Suppressed, finding: ReportedFinding) -> EvidenceRow | None:
+        """Return why an ignore or a waiver that the change adds doesn't count, or None if it does."""
+        if not self._is_allowed:
+            return not_counted_row("ignored", "not-allowed")
+        if added.by == "inline" and not is_filled_in(added.reason or ""):
+            return not_counted_row("ignored", "not-exact")
+        return SHARED_COMMENT_ROW if self._suggestions.losses.is_for_other_stores(added, finding) else None
 
-    # A second ignore on that line has the identity of the first, so only its text shows that it is new.
-    if reason := _new_reasons(finding, finding.file, change).get(finding.place.line):
-        return replace(finding, suppressed=replace(suppression, reason=reason, is_new=True))
-    return _unsuppressed(finding, "ignored", change)
+    def _had_it_in_base(self, finding: ReportedFinding, match: Suppressed) -> bool:
+        """Return whether the finding had this suppression already, perhaps at another place or until another date."""
+        in_base = self._base_suppression(finding)
+        earlier = in_base.with_others if in_base else ()
+        return any((other.by, other.reason, other.at) == (match.by, match.reason, match.at) for other in earlier)
 
+    def _base_suppression(self, finding: ReportedFinding) -> Suppressed | None:
+        base_finding = self._change.matching_as_written.base_finding_of.get(finding.fingerprint)
+        return base_finding.suppressed if base_finding else None
 
-def _duplicates_another_write(finding: ReportedFinding, change: RevisionPair) -> bool:
-    if Trait.DUPLICATE_WRITE not in finding.traits:
-        return False
-    return any(affected.is_write for affected in change.matching_as_written.newly_affected(finding))
+    def _as_in_base(self, finding: ReportedFinding, suppression: Suppressed) -> Suppressed:
+        """Return an existing finding's base suppression if its ignore comment only seems new, and else `suppression`.
 
+        That is so if the comment has moved, or was added at another place with the same cause.
+        """
+        in_base = self._base_suppression(finding)
+        if in_base is None or suppression.by != "inline" or not suppression.is_new:
+            return suppression
+        return in_base if suppression.is_extended or self._had_it_in_base(finding, suppression) else suppression
 
-def _shares_line_with_base_finding(finding: ReportedFinding, change: RevisionPair) -> bool:
-    """Return whether the finding's line in a manifest already had another finding of this check.
+    def _with_refusal(self, finding: ReportedFinding, suppression: Suppressed) -> ReportedFinding:
+        """Return a new finding with the reason why its ignores and waivers don't suppress it."""
+        added = (match for match in suppression.with_others if self._is_added(match, finding))
+        if row := next((self._refusal_of(match, finding) for match in added), None):
+            return replace(finding, evidence=(*finding.evidence, row))
+        return self._with_outgrown(finding, suppression)
 
-    That may be for another item of a list in brackets, or for another fault that is reported at the same field.
-    """
-    is_in_deployment_file = finding.excerpt is not None
-    if is_in_deployment_file:
-        return False
-    risk = finding.selector, finding.file, finding.place.line
-    return any(
-        (other.selector, other.file, other.place.line) == risk
-        and other.fingerprint != finding.fingerprint
-        and other.fingerprint in change.matching_as_written.base_finding_of
-        for other in change.head.report.findings
-    )
-
-
-def _new_reasons(finding: ReportedFinding, name: str, change: RevisionPair) -> dict[int, str]:
-    """Return the reason of each new ignore in a file that may suppress the finding's check, by the line it acts on."""
-    if not change.context.request.allow_new_ignores:
-        return {}
-    ignores = (ignore for ignore in change.analysis(SuppressionDiff).new_ignores(name) if ignore.is_for(finding))
-    return {ignore.acts_on: without_credentials(ignore.reason) for ignore in ignores if is_filled_in(ignore.reason)}
-
-
-def _unsuppressed(finding: ReportedFinding, label: str, change: RevisionPair, advice: str = "") -> ReportedFinding:
-    """Return the finding unsuppressed, with an evidence row on how far its ignore or waiver reaches."""
-    base = change.context.revision.revision
-    row = EvidenceRow(label, f"only for what had this risk at {base}", "", f"only where the risk existed at {base}")
-    evidence = (*finding.evidence, row)
-    return replace(finding, suppressed=None, evidence=evidence, hint=f"{finding.hint} {advice}".strip())
-
-
-def _without_shared_suppression(finding: ReportedFinding, change: RevisionPair) -> ReportedFinding:
-    """Unsuppress a new finding whose existing ignore or waiver is shared with other environments or projects."""
-    suppression = finding.suppressed
-    if (
-        suppression is None
-        or not suppression.shared_in
-        or finding.fingerprint in change.matching_as_written.base_finding_of
-    ):
-        return finding
-    environment = change.head.report.scope.sites[finding.system].production
-    if suppression.by == "waiver":
-        if suppression.is_new:
+    def _with_outgrown(self, finding: ReportedFinding, suppression: Suppressed) -> ReportedFinding:
+        """Return the finding with how far its existing suppression reaches, and how to renew that."""
+        base = self._change.context.revision.revision
+        label = "waived" if suppression.by == "waiver" else "ignored"
+        text = f"only for the risk that existed at {base}"
+        row = EvidenceRow(label, f"only for what had this risk at {base}", "", text, is_refusal=True)
+        finding = replace(finding, evidence=(*finding.evidence, row))
+        needed = self._suggestions.needed_ignore(finding)
+        if needed is None or needed.waiver or needed.subject:
             return finding
-        label = "waived"
-        advice = f"To suppress it here too, add '{environment or 'production'}' to the waiver's `productions`."
-    else:
-        if suppression.reason in _new_reasons(finding, suppression.shared_in, change).values():
-            return replace(finding, suppressed=replace(suppression, is_new=True))
-        label = "ignored"
-        advice = f"The ignore in {suppression.shared_in} doesn't extend to new findings."
-    return _unsuppressed(finding, label, change, advice)
-
-
-def _with_followed_suppressions(report: Report, change: RevisionPair) -> Report:
-    """Return the report in which moved ignores aren't new, and findings on newly unused suppressions are info."""
-    matching = change.matching_as_written
-    findings = report.findings
-    if report.newly_accepted:
-        findings = tuple(_with_base_suppression(finding, matching) for finding in findings)
-    if unused := _newly_unused(findings, matching):
-        findings = _with_displaced_suppressions(findings, unused, matching)
-        findings = _with_unused_as_info(findings, change.base.report, matching)
-    return replace(report, findings=findings)
-
-
-def _with_displaced_suppressions(
-    findings: Sequence[ReportedFinding], unused: Sequence[ReportedFinding], matching: FindingMatches
-) -> tuple[ReportedFinding, ...]:
-    """Keep the finding on a zone or host outage suppressed if it is now reported at another component.
-
-    Its ignore or waiver then shows up as `unused`, which proves that the change hasn't deleted it.
-    """
-    unused_names = {(finding.system, suppressed_name(finding)) for finding in unused}
-
-    def with_displaced_suppression(finding: ReportedFinding) -> ReportedFinding:
-        base_finding = _suppressed_at_other_component(finding, matching)
-        if base_finding is None or finding.suppressed or is_worse_for_gate(finding, base_finding):
-            return finding
-        is_still_written = any((finding.system, name) in unused_names for name in base_finding.names)
-        return replace(finding, suppressed=base_finding.suppressed) if is_still_written else finding
-
-    return tuple(map(with_displaced_suppression, findings))
+        file, line = suppression.comment
+        advice = f"Rewriting the reason of the ignore comment at {file}:{line} also accepts it"
+        if suppression.by == "waiver":
+            advice = "Rewriting the waiver's reason also accepts it, if its `path` names one element"
+        return with_remarks(finding, FindingRemark(advice, is_way_out=True))
 
 
 def _suppressed_at_other_component(finding: ReportedFinding, matching: FindingMatches) -> ReportedFinding | None:
@@ -175,27 +152,13 @@ def _newly_unused(findings: Iterable[ReportedFinding], matching: FindingMatches)
     return [finding for finding in unused if finding.fingerprint not in matching.base_finding_of]
 
 
-def _with_base_suppression(finding: ReportedFinding, matching: FindingMatches) -> ReportedFinding:
-    """Give the finding back its base suppression if its ignore comment only seems new.
-
-    That is so if the comment has moved, or was added at another place with the same cause.
-    """
-    base_finding = matching.base_finding_of.get(finding.fingerprint)
-    if finding.suppressed is None or base_finding is None or is_worse_for_gate(finding, base_finding):
-        return finding
-    # A new ignore for a further place decides nothing on the places that were suppressed before.
-    is_for_other_place = finding.suppressed.is_extended and base_finding.suppressed is not None
-    is_same_ignore = is_for_other_place or replace(finding.suppressed, is_new=False) == base_finding.suppressed
-    if is_same_ignore and finding.suppressed.by == "inline":
-        return replace(finding, suppressed=base_finding.suppressed)
-    return finding
-
-
 def _with_unused_as_info(
     findings: Sequence[ReportedFinding], base_report: Report, matching: FindingMatches
 ) -> tuple[ReportedFinding, ...]:
     """Downgrade the findings on newly unused ignores and waivers to info, if their risk is gone or has moved."""
     unused = _newly_unused(findings, matching)
+    if not unused:
+        return tuple(findings)
     displaced = filter(None, (_suppressed_at_other_component(finding, matching) for finding in findings))
     gone_or_moved = (*_no_longer_suppressed(base_report, matching), *displaced)
     # An ignore or waiver may name a check, or a finding's key such as a limit.

@@ -22,20 +22,28 @@ from archlint.engine.findings.needed_ignores import (
     WITHOUT_IGNORE_COMMENTS,
     NeededIgnore,
 )
-from archlint.engine.findings.results import EvidenceRow, ReportedFinding, Suppressed
+from archlint.engine.findings.priority import loses_stored_data, store_of
+from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
 from archlint.engine.findings.sites import Site
 from archlint.engine.gate.matching.finding_keys import is_worse_for_gate
 from archlint.engine.gate.suppression.diff import SuppressionDiff
 from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS
 from archlint.engine.running.worse import has_worsened
-from archlint.engine.suppression.admission import not_counted_row
+from archlint.engine.suppression.admission import (
+    SHARED_COMMENT_ROW,
+    name_in_its_file,
+    not_counted_row,
+    pattern_of,
+    subject_name,
+)
 from archlint.engine.suppression.worsened_findings import exposure_text
 from archlint.manifest.text.credentials import without_credentials
 from archlint.plugin import Trait
 from archlint.records import dataclass, replace
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.revision_pair import RevisionPair
+    from archlint.engine.gate.deciding.new_findings import NewFindings
+    from archlint.engine.gate.suppression.data_loss import NewLosses
     from archlint.system.elements import System
 
 _ADVISED_TERM = datetime.timedelta(days=90)
@@ -56,25 +64,44 @@ class _NewSuppression:
 class ChangeSuppressions:
     """The ignores and waivers that a change adds for the checks of changes, as a Suppressor."""
 
-    def __init__(self, change: RevisionPair) -> None:
+    def __init__(self, report: Report, new_findings: NewFindings) -> None:
+        change = new_findings.change
         self._change = change
+        self._report = report
+        self._new_findings = new_findings
         self._request = change.context.request
         self._diff = change.analysis(SuppressionDiff)
         self._codes_of_change_checks = change.codes_of_changes
+
+    @cached_property
+    def losses(self) -> NewLosses:
+        from archlint.engine.gate.suppression.data_loss import NewLosses
+
+        return NewLosses(self._report, self._new_findings)
 
     def suppress(self, finding: ReportedFinding) -> Suppressed | None:
         """Return how a new ignore or waiver with a reason suppresses the finding. None without --allow-new-ignores."""
         if not self._request.allow_new_ignores:
             return None
         for added in self._added_for(finding):
-            if _has_reason(added, finding):
+            if _has_reason(added, finding) and not self._is_for_other_stores(added, finding):
                 return _redact_reason(added.suppression, finding)
         return None
 
     def remembered(self, finding: ReportedFinding) -> Iterator[EvidenceRow]:
         """Yield an evidence row if a new ignore or waiver names the finding but does not count."""
-        if any(self._added_for(finding)):
-            yield not_counted_row("ignored", "not-exact" if self._request.allow_new_ignores else "not-allowed")
+        added = list(self._added_for(finding))
+        if not added:
+            return
+        if not self._request.allow_new_ignores:
+            yield not_counted_row("ignored", "not-allowed")
+        elif all(self._is_for_other_stores(suppression, finding) for suppression in added):
+            yield SHARED_COMMENT_ROW
+        else:
+            yield not_counted_row("ignored", "not-exact")
+
+    def _is_for_other_stores(self, added: _NewSuppression, finding: ReportedFinding) -> bool:
+        return any(self.losses.is_for_other_stores(added.suppression, finding, line) for line in added.lines)
 
     def needed_ignore(self, finding: ReportedFinding) -> NeededIgnore | None:
         """Return the ignore or waiver that would suppress a new finding, or None if no ignore can."""
@@ -84,11 +111,17 @@ class ChangeSuppressions:
             return waiver
         # An ignore that names its subject may go in any changed file, so it needs no line.
         if finding.code in self._codes_of_change_checks or self._has_no_own_line(finding):
-            line = 0 if finding.is_removed else finding.place.line
+            needs_name = finding.is_removed or self.losses.is_shared(finding, (finding.file, finding.place.line))
+            line = 0 if needs_name else finding.place.line
             return NeededIgnore((finding.selector,), finding.file, line, subject=subject_name(finding))
-        if takes_no_comment(finding):
-            return NeededIgnore((finding.selector,), subject=_name_in_its_file(finding))
-        return NeededIgnore((finding.selector,), *self._line_for_ignore(finding))
+        if not takes_no_comment(finding) and (place := self._unshared_line(finding)):
+            return NeededIgnore((finding.selector,), *place)
+        return NeededIgnore((finding.selector,), subject=name_in_its_file(finding))
+
+    def _unshared_line(self, finding: ReportedFinding) -> tuple[str, int] | None:
+        """Return the line for the finding's ignore, or None if each line would accept another store's loss too."""
+        line = self._line_for_ignore(finding)
+        return self.losses.own_line(finding) if self.losses.is_shared(finding, line) else line
 
     def _waiver_for_worse(self, finding: ReportedFinding) -> NeededIgnore | None:
         """Return the waiver for a finding that got worse, if it has a level to record and a manifest to hold it."""
@@ -142,9 +175,7 @@ class ChangeSuppressions:
         """Yield the new ignores and waivers of the finding's check that are on its line or name its subject."""
         # These findings may have no line for a comment. All others are left to ordinary ignores and waivers.
         may_be_named = finding.code in self._codes_of_change_checks or finding.elsewhere or _is_named_by_file(finding)
-        if not may_be_named:
-            return
-        for added in self._added:
+        for added in self._added if may_be_named else self._naming_store_of(finding):
             is_on_line = not finding.is_removed and (finding.file, finding.place.line) in added.lines
             if finding.names.isdisjoint(added.checks):
                 continue
@@ -154,6 +185,12 @@ class ChangeSuppressions:
             if added.suppression.by == "inline" and Trait.NOT_IGNORABLE in finding.traits:
                 continue
             if is_on_line or (_subject_pattern(finding).search(added.text) and self._reaches(added, finding)):
+                yield added
+
+    def _naming_store_of(self, finding: ReportedFinding) -> Iterator[_NewSuppression]:
+        """Yield the new comments that name the store of a data loss, which may share all its lines with another."""
+        for added in self._added if loses_stored_data(finding) else ():
+            if added.suppression.by == "inline" and store_of(finding) in self.losses.named_in(added.text):
                 yield added
 
     def _reaches(self, added: _NewSuppression, finding: ReportedFinding) -> bool:
@@ -232,34 +269,12 @@ def _is_named_by_file(finding: ReportedFinding) -> bool:
     return finding.excerpt is not None and finding.file.endswith(WITHOUT_HASH_COMMENTS)
 
 
-def subject_name(finding: ReportedFinding) -> str:
-    """Return the address of the finding's subject, or the finding's key if it has no address.
-
-    What lies in another system goes by its name there.
-    """
-    if finding.elsewhere:
-        return finding.elsewhere
-    return finding.key if finding.address is None else str(finding.address)
-
-
-def _name_in_its_file(finding: ReportedFinding) -> str:
-    """Return a name such as `stack.json/orders`. An ignore for a name of this form is never reported as unused."""
-    name = finding.component or str(finding.address or finding.path)
-    return re.sub(r"[^\w./-]+", "-", f"{os.path.basename(finding.file)}/{name}")
-
-
 def _subject_pattern(finding: ReportedFinding) -> re.Pattern[str]:
-    """Return a pattern that finds the finding's address or route as a whole name in a text.
-
-    `db.orders` matches neither `db.orders2` nor `module.a.db.orders`.
-    """
+    """Return a pattern that finds the finding's address or route as a whole name in a text."""
     names = [subject_name(finding), finding.path]
-    if _is_named_by_file(finding):
-        names.append(_name_in_its_file(finding))
-    any_name = "|".join(map(re.escape, filter(None, names)))
-    start_of_name = r"(?<![\w./-])"
-    end_of_name = r"(?![\w\[/-]|\.\w)"  # a full stop may follow
-    return re.compile(f"{start_of_name}({any_name}){end_of_name}")
+    if _is_named_by_file(finding) or loses_stored_data(finding):
+        names.append(name_in_its_file(finding))
+    return pattern_of(names)
 
 
 def _has_reason(added: _NewSuppression, finding: ReportedFinding) -> bool:

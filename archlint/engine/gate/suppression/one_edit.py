@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from typing import TYPE_CHECKING
 
-from archlint.engine.findings.priority import LOSS_OF_DATA, is_practice
+from archlint.engine.findings.priority import LOSS_OF_DATA, is_practice, loses_stored_data
 from archlint.engine.findings.results import Cause, Report, ReportedFinding
 from archlint.engine.gate.diff.changed_values import values_by_line
 from archlint.engine.suppression.one_cause import AcceptedCauses
@@ -37,7 +37,7 @@ def with_joined_findings(report: Report, new_findings: NewFindings) -> Report:
 def _is_lost_safeguard(finding: ReportedFinding) -> bool:
     """Return whether a finding in a deployment file reports a weakened safeguard or a missing practice."""
     # Data loss is left out, because it needs a separate decision for each datastore.
-    if finding.excerpt is None or finding.harm >= LOSS_OF_DATA:
+    if finding.excerpt is None or finding.harm >= LOSS_OF_DATA or loses_stored_data(finding):
         return False
     return Trait.WEAKENING in finding.traits or is_practice(finding)
 

@@ -16,20 +16,16 @@ from archlint.engine.findings.results import (
     Report,
     ReportedAlternative,
     ReportedFinding,
-    Suppressed,
     with_remarks,
 )
 from archlint.engine.gate.attribution.rollback_advice import rollback_of_edit
 from archlint.engine.gate.matching.finding_keys import has_less_exposure, is_worse_for_gate
-from archlint.engine.gate.suppression.diff import SuppressionDiff
 from archlint.engine.gate.suppression.new_ignores import needed_waiver
 from archlint.engine.gate.teams.broken_references import broken_by_change, reference_of, removal_edits
 from archlint.engine.gate.teams.own_waivers import find_suppressing_waiver
-from archlint.engine.suppression.ignore_syntax import written_ignores
 from archlint.engine.suppression.marking import with_findings
 from archlint.engine.teams.moving import is_their_own_matter, moved, remark_on_other_teams, with_other_teams
 from archlint.engine.teams.own_suppressions import waivers_of, ways_between
-from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Place
 from archlint.notes import Note
 from archlint.plugin import WARNING
@@ -170,7 +166,9 @@ class CrossSystemAttribution:
             return finding
         if is_their_own_matter(finding) and not self._puts_own_data_at_risk(finding):
             return None
-        return self._move_to_cause(self._with_added_load(finding))
+        # It is not for the author to renew another team's suppression.
+        remarks = tuple(remark for remark in finding.remark_records if not remark.is_way_out)
+        return self._move_to_cause(self._with_added_load(replace(finding, remark_records=remarks)))
 
     def _follows_from_change(self, finding: ReportedFinding) -> bool:
         """Return whether the finding is new, or is documented in another system and so needs the author's line."""
@@ -264,15 +262,11 @@ class CrossSystemAttribution:
         return self._apply_own_suppressions(replace(finding, edits=tuple(edits)))
 
     def _apply_own_suppressions(self, finding: ReportedFinding) -> ReportedFinding:
-        """Return the finding suppressed by a waiver or an existing ignore of an edited system, if one applies.
-
-        An ignore sets no limit, so it can't cover a risk that has grown. Such a finding gets advice on a waiver
-        instead.
-        """
+        """Return the finding suppressed by an edited system's waiver. If it has grown, add the waiver that it needs."""
         change = self._change
         elements_by_system = self._connecting_elements(finding)
         for elements in elements_by_system:
-            if suppression := find_suppressing_waiver(finding, elements, change):
+            if suppression := find_suppressing_waiver(finding, elements, self._new_findings):
                 return replace(finding, suppressed=suppression)
         element = next((element for elements in elements_by_system for element in elements), None)
         base_finding = change.matching.base_finding_of.get(finding.fingerprint)
@@ -282,15 +276,6 @@ class CrossSystemAttribution:
         if element is not None and (has_grown or self._outgrows_a_waiver(finding)):
             waiver = needed_waiver(finding, element.system, route_of(element), change.context.request.today)
             return replace(finding, needed_ignores=(waiver,))
-        return self._apply_existing_ignore(finding)
-
-    def _apply_existing_ignore(self, finding: ReportedFinding) -> ReportedFinding:
-        """Return the finding suppressed if its line has an ignore for it that predates the change."""
-        file = self._change.context.file(finding.file)
-        for ignore in written_ignores(file.head):
-            is_here = ignore.acts_on == finding.place.line and ignore.is_for(finding) and not ignore.is_for_edit
-            if is_here and ignore not in self._change.analysis(SuppressionDiff).new_ignores(finding.file):
-                return replace(finding, suppressed=Suppressed("inline", without_credentials(ignore.reason) or None))
         return finding
 
     def _is_excused(self, error: ReportedFinding) -> bool:

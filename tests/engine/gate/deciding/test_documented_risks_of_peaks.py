@@ -135,11 +135,12 @@ def test_a_baseline_does_not_hide_the_review(archlint):
     assert "Needs review" in archlint(*GATE).out
 
 
-def test_an_ignored_finding_is_still_listed_as_worse(gate):
+def test_an_ignored_finding_needs_a_review_too(archlint, gate):
     commit({MANIFEST: shop()[MANIFEST].replace("partition_key:", "partition_key:  # archlint: ignore[LIM170] known")})
     edit(MANIFEST, "3000/s", "4000/s")
     assert gate(ALLOW) == []
-    assert gate.report["since"]["accepted_worse"] == [hot_key(gate.report)["fingerprint"]]
+    assert gate.report["since"]["revealed"] == [hot_key(gate.report)["fingerprint"]]
+    assert "Needs review" in archlint(*GATE).out
 
 
 def test_a_waiver_holds_up_to_its_level_whatever_raises_it(archlint, gate, setup):

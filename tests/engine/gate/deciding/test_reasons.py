@@ -162,14 +162,12 @@ def test_an_old_service_may_not_give_up_a_practice(gate):
 
 
 @pytest.mark.tier("ci")
-@pytest.mark.parametrize(("bound", "count", "is_listed"), [("", 2, True), ("", 3, False), (", at: 5", 2, False)])
-def test_what_is_accepted_without_a_bound_is_listed_when_it_gets_worse(archlint, bound, count, is_listed):
+@pytest.mark.parametrize(("bound", "count", "blocks"), [("", 2, True), ("", 3, False), (", at: 5", 2, False)])
+def test_what_is_accepted_without_a_bound_blocks_when_it_gets_worse(gate, bound, count, blocks):
     waiver = f"waivers: [{{check: LAW130, path: services.web, reason: soon, owner: web, until: 2999-01-01{bound}}}]\n"
     commit(replicas(3) | {"archlint.yaml": LIVE + waiver})
     write(replicas(count))
-    for form in ("text", "markdown"):
-        result = archlint("check", "--new-since", "HEAD", "--select", "LAW130", "--format", form)
-        assert (result.code, "Suppressed earlier, but now worse" in result.out) == (0, is_listed)
+    assert bool(gate("--select", "LAW130")) == blocks
 
 
 def test_only_the_edit_that_a_finding_follows_from_is_named(gate):

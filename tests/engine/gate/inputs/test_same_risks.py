@@ -69,11 +69,10 @@ def test_the_comment_may_be_in_either_file(declared, deployed, archlint):
         ({"archlint.yaml": manifest(3), "k8s/web.yaml": objects(f"1{IGNORE}")}, {"archlint.yaml": manifest(1)}),
     ],
 )
-def test_an_older_comment_covers_the_other_file_too(base, head, archlint):
+def test_an_older_comment_does_not_cover_the_other_file(base, head, archlint):
     commit(base)
     write(head)
-    code, report = gate_report(archlint)
-    assert (code, len(report["since"]["accepted_worse"])) == (0, 1)
+    assert blocked(archlint, TRUSTED) == [("LAW120", file) for file in head]
 
 
 @pytest.mark.parametrize(

@@ -85,36 +85,33 @@ IGNORE = "  # archlint: ignore[LAW120] only staff use it\n"
 
 @pytest.mark.tier("ci")
 @pytest.mark.parametrize("suppression", [IGNORE, f"\n{WAIVER % ''}", f"\n{WAIVER % ', at: 0.03'}"])
-def test_an_accepted_risk_that_grows_passes_and_is_reported(gate, archlint, suppression):
+def test_an_accepted_risk_that_spreads_blocks(gate, archlint, suppression):
     case = BLOCKED["single replica"]
     commit({FILE: manifest(case.existing).rstrip() + suppression})
     write({FILE: manifest(case.existing, case.change).rstrip() + suppression})
-    assert gate() == []
-    (finding,) = findings_in(gate.report, "accepted_worse", "LAW120")
+    assert codes(gate()) == ["LAW120"]
+    (finding,) = findings_in(gate.report, "worse", "LAW120")
     assert_names_the_harm_and_its_edit(finding, case)
     for output in ("text", "concise", "markdown"):
         shown = archlint(*GATE, "--format", output).out
         assert "'book'" in shown
-        assert "web.calls.rota" in shown
 
 
 def test_an_older_ignore_does_not_cover_a_safeguard_that_the_same_line_weakens(gate):
     protected = {"services.web": "replicas: 3, health_check: {kind: readiness}"}
     commit({FILE: manifest(cases.ONE_REPLICA, protected).rstrip() + IGNORE})
     edit(FILE, "health_check: {kind: readiness}", f"health_check: none, calls: [{cases.call('rota')}]")
+    assert codes(gate()) == ["LAW120"]
+    edit(FILE, f", calls: [{cases.call('rota')}]", "")
     assert codes(gate()) == ["CHG007"]
 
 
-def test_an_ignore_still_covers_a_zone_whose_finding_moves_to_another_component(gate):
+def test_an_ignore_does_not_cover_a_service_that_moves_into_its_zone(gate):
     case = BLOCKED["service moves into the zone"]
     ignore = IGNORE.replace("LAW120", "LAW121")
     commit({FILE: manifest(case.existing).rstrip() + ignore})
     write({FILE: manifest(case.existing, case.change).rstrip() + ignore})
-    assert gate() == []
-    assert [finding["component"] for finding in findings_in(gate.report, "accepted_worse", "LAW121")] == ["web"]
-
-    edit(FILE, ignore, "\n")
-    assert codes(gate()) == ["LAW121"]
+    assert [(finding["code"], finding["component"]) for finding in gate()] == [("LAW121", "web")]
 
 
 @pytest.mark.parametrize("trial_budget", [reverting.FOR_ROLLBACKS, 0])

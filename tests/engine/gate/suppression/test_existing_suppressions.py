@@ -1,6 +1,7 @@
 """An ignore or a waiver hides nothing that is new in another place, and the reviewer sees the dates of waivers."""
 
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -56,10 +57,12 @@ def test_it_still_covers_what_it_covered(gate, archlint, suppression):
 @pytest.mark.parametrize(
     "files", [CHART | waived(), PILOT | waived("prod-us, production-eu")], ids=["one production", "named"]
 )
-def test_a_waiver_may_come_before_its_risk(gate, files):
+def test_a_waiver_that_came_before_its_risk_needs_a_new_reason(gate, files):
     commit(files)
     write({EU: "replicaCount: 1\n"})
-    assert gate(*SELECT) == []
+    assert codes(gate(*HOOK)) == ["LAW120"]
+    edit("archlint.yaml", "a pilot", "the site closes in May")
+    assert gate(*HOOK) == []
 
 
 def test_an_environment_that_is_added_to_a_waiver_is_a_new_suppression(gate):
@@ -92,15 +95,16 @@ def test_environments_with_equal_files_do_not_share_a_suppression(archlint, supp
     write(CHART | dict.fromkeys(values, "replicaCount: 1\n") | {"archlint.yaml": LIVE})
     archlint("baseline", "write", "--env", "prod-eu", *SELECT)
     options = ("--baseline", ".archlint-baseline.json") if suppression == "baseline" else ()
-    commit(dict.fromkeys(values, "replicaCount: 6\n") | ({} if options else waived("production-eu")))
-    write(dict.fromkeys(values, "replicaCount: 1\n"))
-    shown = archlint("check", "--new-since", "HEAD", *SELECT, *options, "--format", "concise").out
-    assert [line.partition(":")[0] for line in shown.splitlines() if " LAW120" in line] == [values[0], values[2]]
+    commit(dict.fromkeys(values, "replicaCount: 6\n"))
+    write(dict.fromkeys(values, "replicaCount: 1\n") | ({} if options else waived("production-eu")))
+    shown = archlint("check", "--new-since", "HEAD", *HOOK, *options, "--format", "concise").out
+    assert re.findall(r"(?m)^(\S+?):\d.* LAW120", shown) == [values[0], values[2]]
 
 
 def test_a_waiver_covers_what_only_its_environment_deploys(gate):
-    waiver = "waivers: [{check: OPS010, owner: ann, until: 2099-01-31, reason: a copy, productions: [prod-us]}]\n"
-    commit(PILOT | {"archlint.yaml": LIVE + waiver, "reports/prod-us/main.tf": SOUND})
+    waiver = "check: OPS010, path: datastores.orders, owner: ann, until: 2099-01-31, reason: a copy"
+    commit(PILOT | {"archlint.yaml": LIVE, "reports/prod-us/main.tf": SOUND})
+    write({"archlint.yaml": f"{LIVE}waivers: [{{{waiver}, productions: [prod-us]}}]\n"})
     write({"reports/prod-us/main.tf": DATABASE})
     assert gate(*HOOK) == []
 

@@ -1,4 +1,4 @@
-"""An ignore follows a zone's finding to another component, unless the finding gets worse."""
+"""A zone's ignored finding may move to another component, unless it gets worse."""
 
 import pytest
 
@@ -14,7 +14,7 @@ FILE = "archlint.yaml"
 IGNORE = "  # archlint: ignore[LAW121] only staff use it\n"
 
 
-@pytest.mark.parametrize(("slo", "blocking"), [("99.9%", []), ("99.999%", ["LAW121"])])
+@pytest.mark.parametrize(("slo", "blocking"), [("99%", []), ("99.9%", ["LAW121"]), ("99.999%", ["LAW121"])])
 def test_a_displaced_ignore_does_not_cover_a_worse_finding(gate, slo, blocking):
     existing = cases.ONE_ZONE | cases.book(f"slo: {slo}") | {"services.web": "replicas: 3, zones: [a, b, c]"}
     commit({FILE: manifest(existing).rstrip() + IGNORE})
