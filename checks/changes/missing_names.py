@@ -11,6 +11,7 @@ from archlint.production.findings import FileFinding, key_in_file
 from archlint.production.identity import KUBERNETES, Address
 from archlint.production.model import Reference
 from archlint.production.naming import name_address, name_list, name_object, short_list
+from archlint.production.parts import UNKNOWN_TEXT
 from archlint.production.references import broken_references, redirected_references
 
 _EFFECT_BY_KIND = {"host": "Calls to that host will fail", "Service": "Requests that depend on it will fail"}
@@ -102,7 +103,8 @@ def _broken_port_finding(use: PortUse) -> FileFinding:
 
 def _missing_name_findings(broken: list[Reference], revisions: Revisions) -> Iterator[FileFinding]:
     """Yield one finding for each removed host or object, with all references to it."""
-    for (scope, kind, name), uses in _group_by_target(broken).items():
+    for (scope, kind, full_name), uses in _group_by_target(broken).items():
+        name = full_name.replace(UNKNOWN_TEXT, "*")
         users = list(dict.fromkeys(use.user.name for use in uses))
         holder, _, key = name.partition("/")
         removed = f"the key '{key}' from {kind} '{holder}'" if key else f"the {kind} '{name}'"
@@ -111,7 +113,7 @@ def _missing_name_findings(broken: list[Reference], revisions: Revisions) -> Ite
         )
         yield FileFinding(
             at=uses[0].origin,
-            about=Address(uses[0].user.format, scope, kind, name),
+            about=Address(uses[0].user.format, scope, kind, full_name),
             summary=f"'{name}' is removed but still in use",
             message=f"This change removes {removed}, but it is still referenced by {name_list(users)}. "
             f"{effect}{_namespace_move_note(uses[0], revisions)}",

@@ -129,6 +129,8 @@ class Root(Candidate):
     """An overlay or a file of objects that nothing includes. It `leads_on` if it holds applications."""
 
     leads_on: bool
+    bases: Sequence[str] = ()
+    """The kustomizations that it includes directly."""
 
 
 @dataclass(frozen=True, eq=False)

@@ -51,6 +51,18 @@ def unnamed_production(candidates: Candidates[Root]) -> RuleMatches[Root]:
             yield root, PRODUCTION
 
 
+def overlays_of_stages(candidates: Candidates[Root]) -> RuleMatches[Root]:
+    """Yield each overlay without an environment's name that builds only on a stage, next to the wanted environment."""
+    layout = candidates.layout
+    for root in candidates.left:
+        labels = [read_path(base).label for base in root.bases]
+        is_on_stage = bool(labels) and all(label and label.is_certain and label.is_usual for label in labels)
+        if not is_on_stage or read_path(root.path).label or any(map(layout.wanted.matches, (root.path, *root.bases))):
+            continue
+        if any(map(layout.wanted.matches, layout.folders_in(posixpath.dirname(root.path)))):
+            yield root, posixpath.basename(root.path)
+
+
 def other_production(layout: Layout, *paths: str) -> str | None:
     """Return the production that the paths are for, unless one is for the chosen production. Otherwise None."""
     if any(map(layout.is_of_chosen_production, paths)):

@@ -102,6 +102,8 @@ RULES = (
          finds=among(str, names.other_environments)
          | among(seen.Root, names.unnamed_production)
          | each(seen.Environment, lambda _, declared: declared.name)),
+    Rule("overlay-of-stage", "name", _OTHER, "An overlay that builds only on a stage such as `../dev`, next to `prod`",
+         finds=among(seen.Root, names.overlays_of_stages)),
     Rule("other-application", "name", _OTHER,
          "An Argo CD or Flux application whose values, path, cluster or namespace indicate another environment, or "
          "`web-staging` next to `web-prod`", finds=among(seen.Deployer, alternatives.other_deployers)),
@@ -238,6 +240,7 @@ GUESSES: dict[str, Literal["part", "project", "environment", "copy"]] = {
     "compose-override": "project",
     "other-project": "project",
     "other-cluster": "environment",
+    "overlay-of-stage": "environment",
     "other-alternative": "environment",
     "copied-root": "environment",
     "same-workloads": "environment",

@@ -336,3 +336,14 @@ def test_a_draft_gets_the_verdict_of_its_sources(archlint, repository):
     direct = archlint("check", "--from", "auto", ".", "--objective", "99.9%")
     archlint("init", "--objective", "99.9%")
     assert (direct.code, archlint("check").code) == (0, 0)
+
+
+@pytest.mark.parametrize(
+    ("base", "siblings", "is_read"),
+    [("dev", ("dev", "prod"), False), ("prod", ("dev", "prod"), True), ("dev", ("dev",), True)],
+)
+def test_an_overlay_of_a_stage_is_not_production_if_that_has_its_own(archlint, repository, base, siblings, is_read):
+    files = {"app/base/kustomization.yaml": "resources: [web.yaml]\n", "app/base/web.yaml": workload("web")}
+    files |= {f"app/{name}/kustomization.yaml": "resources: [../base]\n" for name in siblings}
+    repository(files | {"app/purple/kustomization.yaml": f"resources: [../{base}]\nnameSuffix: -purple\n"})
+    assert ("web-purple" in replicas(archlint)) == is_read

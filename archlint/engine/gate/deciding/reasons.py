@@ -66,7 +66,19 @@ class NotNewReason:
 
 def _existed_before(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the base revision, as it was written, had the finding and it is no worse now."""
-    return change.matching_as_written.existed_before(finding) and not change.matching.newly_affected(finding)
+    existed = change.matching_as_written.existed_before(finding)
+    return existed and not change.matching.newly_affected(finding) and not _has_more_at_stake(finding, change)
+
+
+def _has_more_at_stake(finding: ReportedFinding, change: RevisionPair) -> bool:
+    """Return whether a manifest edit adds to the harm of an existing finding that has no exposure to show it."""
+    if finding.exposure is not None or finding.severity < WARNING or not finding.harm or finding.address:
+        return False
+    if not change.edits.declared or not change.matching_as_written.existed_before(finding):
+        return False
+    from archlint.engine.gate.deciding.raised_stakes import has_more_at_stake
+
+    return has_more_at_stake(finding, change)
 
 
 def _only_reaches_more_flows(finding: ReportedFinding, change: RevisionPair) -> bool:
@@ -429,6 +441,7 @@ REASONS = (
     # The same risk, no worse. These come first, so that no other reason lists a finding that nobody needs to hear of.
     NotNewReason("already existed at {revision}", _existed_before, is_listed=False, for_changes=True),
     NotNewReason("only names or formatting changed", _has_same_facts, is_listed=False),
+    NotNewReason("it only has more at stake, which doesn't block for this risk", _has_more_at_stake),
     NotNewReason(REACHES_MORE_FLOWS, _only_reaches_more_flows),
     # Production had the risk, whatever the change edits.
     NotNewReason("it already exists on the merged branch", None, for_changes=True),

@@ -161,6 +161,9 @@ class CoverageDiff:
             return True
         guesses = self._pair.base_draft.production.guesses() if self._pair.base_draft else {}
         base_read = [address for address in self.vanished.values() if guesses.get(address) is not Guess.UNREAD]
+        # A component without a file of its own, such as the ingress, goes with the remote chart that provided it.
+        if len(base_read) < len(self.vanished):
+            base_read = [address for address in base_read if address.format]
         file = self._file(unread.path)
         only_adds_lines = bool(file.replaced) and not file.deleted
         if not only_adds_lines:

@@ -59,7 +59,10 @@ class Expansion:
         repository = self._repository
         roots = self._roots
         ranked = sorted((*roots.overlays(), *repository.select(roots.files, MANIFEST)), key=self._root_sort_key)
-        candidates = (Root(root, self._form(root), roots.leads_on(root)) for root in self._without_links(ranked))
+        candidates = (
+            Root(root, self._form(root), roots.leads_on(root), roots.bases(root))
+            for root in self._without_links(ranked)
+        )
         kept_roots = repository.keep(candidates)
         chosen = [root.path for root in kept_roots]
 

@@ -44,7 +44,7 @@ class Roots:
         top_bases = []
         for top in tops:
             if top in deployable:
-                top_bases += [path for path in self._bases(top) if not self._is_component(path)]
+                top_bases += [path for path in self.bases(top) if not self._is_component(path)]
         return self._repository.select(dict.fromkeys(top_bases), OVERLAY)
 
     def closure(self, roots: Iterable[str]) -> list[str]:
@@ -65,7 +65,7 @@ class Roots:
     def _split_by_environment(self, top: str) -> Iterator[str]:
         """Yield the folders to consider for a top kustomization: itself, its bases, or both."""
         # Only a top that includes the wanted environment without being it needs splitting.
-        wanted_bases = [base for base in self._bases(top) if self._repository.wanted.matches(base)]
+        wanted_bases = [base for base in self.bases(top) if self._repository.wanted.matches(base)]
         if not wanted_bases or self._repository.wanted.matches(top):
             yield top
         elif _is_environment(top):
@@ -74,13 +74,13 @@ class Roots:
         else:
             # If it bundles several environments, choose among those instead.
             other_environments = [
-                base for base in self._bases(top) if base not in wanted_bases and _is_environment(base)
+                base for base in self.bases(top) if base not in wanted_bases and _is_environment(base)
             ]
-            yield from self._bases(top) if other_environments else [top]
+            yield from self.bases(top) if other_environments else [top]
 
-    def _bases(self, folder: str) -> list[str]:
+    def bases(self, folder: str) -> list[str]:
         """Return the kustomizations that the kustomization in `folder` includes."""
-        return [path for path in self.references[folder] if path in self.references]
+        return [path for path in self.references.get(folder, ()) if path in self.references]
 
     def _is_component(self, folder: str) -> bool:
         """Return whether the kustomization in `folder` is of the kind Component."""
