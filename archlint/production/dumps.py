@@ -263,6 +263,6 @@ def _off_switch(section: Part) -> Part | None:
     switches += (section[key] for key in ("state", "State") if section[key].text() == "DISABLED")
     if section["is_enabled"].flag() is False:
         return section["is_enabled"]
-    if section["replicas"].integer() == 0:
-        return section["replicas"]
+    counts = (section["replicas"], section.at("jobTemplate", "spec", "parallelism"))
+    switches += (count for count in counts if count.integer() == 0)
     return next(iter(switches), None)

@@ -13,6 +13,8 @@ from archlint.production.value_edits import ValueEdit
 _COMMANDS = re.compile(r"(?i)(args|arguments|command|cmd|flags|opts|options)$")
 _NAME = r"[A-Za-z][\w.-]{0,80}"
 _FLAG = re.compile(rf"(?<!\S)(?:-(Xmx)|(?:-D|--?)?({_NAME})=|--({_NAME}) (?!-))(\S+)")
+_SKIPPED = re.compile(rf"(?<!\S)--skip-({_NAME})(?!\S)")
+"""How MySQL and MariaDB turn a setting off."""
 _LINE = re.compile(rf"""["']?({_NAME})["']?(?: ?[=:] ?| )(?:["']?([\w./-]+)["']?(?: \d+)*|""|'')[;,]?(?: #.*)?""")
 
 
@@ -62,6 +64,7 @@ def _parse_flags(words: list[Part]) -> list[tuple[str, Part]]:
         for heap_name, name_before_equals, name_before_space, setting in _FLAG.findall(f"{pending_flag} {text}"):
             name = heap_name or name_before_equals or name_before_space
             flags.append((name, word.with_value(setting.strip("\"'") or OFF)))
+        flags += ((name, word.with_value(OFF)) for name in _SKIPPED.findall(text))
         pending_flag = text if re.fullmatch(f"--{_NAME}", text) else ""
     return flags
 

@@ -182,6 +182,7 @@ def _slow_publish_findings(publish: Publish, analyses: Analyses) -> Iterator[Fin
         field="timeout",
         severity=ERROR if has_other_requests and not may_be_late(service, analyses) else INFO,
         summary=_summarise(f"'{publish.name}'", service),
+        traits=(Trait.MARGIN,),
         message=(
             f"If '{publish.name}' is slow, {show(rate * timeout, 'requests')} wait for it ({show(rate, '/s')} x "
             f"{show(timeout, 's')}) and tie up {show_all(available, 'workers')} in '{service.label}'"
@@ -265,6 +266,7 @@ def _slow_call_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
         severity=severity,
         harm=0 if can_wait else None,  # a bulkhead would reject work that can wait
         summary=_summarise(name_targets(call), call.caller),
+        traits=(Trait.MARGIN,),
         message=(
             f"If {name_targets(call)} is slow, {_describe_waiting(call, usage, waiting, calculation)}"
             f"{_autoscaling_note(call.caller, count)}"
@@ -413,6 +415,7 @@ def _wide_bulkhead_findings(call: Call, analyses: Analyses) -> Iterator[Finding]
         field="bulkhead.max_concurrent",
         severity=INFO if may_be_late(call.caller, analyses) else WARNING,
         summary=_summarise(name_targets(call), call.caller),
+        traits=(Trait.MARGIN,),
         message=(
             f"If {name_targets(call)} is slow, its bulkhead still lets {show(usage.waiting, 'requests')} wait for it. "
             f"Other work needs another {show(usage.other, 'workers')}, but '{call.caller.label}' has only "

@@ -171,6 +171,7 @@ BLOCKED = {
     "deleted, and another job is added": objects(gone(job()), added(job("mail", "report", image="shop/mail:1"))),
     "the backup of another store remains": objects(gone(job()), job(DUMP.replace("orders", "users"), "users")),
     "suspended": objects(job(spec="suspend: <false|true>")),
+    "no pods": objects(job().replace("    spec:\n", "    spec:\n      parallelism: <1|0>\n", 1)),
     "suspended, own database": objects(database(), job("pg_dump -h db shop", spec="<|suspend: true>")),
     "mysqldump": objects(gone(job("mysqldump -h db.example.org shop", image="mysql:8.4"))),
     "etcd": objects(gone(job("etcdctl --endpoints a:2379 snapshot save /out/a", image="etcd:3"))),

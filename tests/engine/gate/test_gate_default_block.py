@@ -93,3 +93,32 @@ def test_hundreds_of_weakened_values_get_a_verdict(archlint):
     result = archlint("check", "--new-since", "HEAD", "--fail-on", "warning", "--format", "json")
     assert result.code == 1
     assert sum(finding["code"] == "CHG007" for finding in json.loads(result.out)["findings"]) == 500
+
+
+def test_the_fix_of_an_overload_passes_although_a_slow_dependency_can_still_fill_the_workers(archlint):
+    # 200/s x 100ms need 20 workers. A slow 'legacy' holds 200/s x 10% x 2s = 40.
+    shop = SHOP.replace("per_replica: 50/s", "concurrency: 4, service_time: 100ms")
+    commit(
+        {"archlint.yaml": shop.replace("replicas: 8", "replicas: 4").replace("timeout: 1s", "share: 10%, timeout: 2s")}
+    )
+    edit("archlint.yaml", "replicas: 4", "replicas: 9")
+    assert outcome(archlint) == (0, "passed")
+    assert "LAW024" in archlint("check", "--format", "concise").out
+
+
+MYSQL = "services:\n  db:\n    image: mysql:8.4\n    restart: always\n"
+
+
+@pytest.mark.parametrize(("flag", "code"), [("--skip-innodb-doublewrite", 1), ("--skip-name-resolve", 0)])
+def test_a_skip_flag_overrides_a_safe_default(archlint, flag, code):
+    commit({"compose.yaml": MYSQL})
+    write({"compose.yaml": f"{MYSQL}    command: {flag}\n"})
+    assert outcome(archlint)[0] == code
+
+
+@pytest.mark.parametrize(("options", "fixed"), [("", ["OPS015"]), (":ro", [])])
+def test_a_read_only_volume_keeps_no_data(archlint, options, fixed):
+    commit({"compose.yaml": MYSQL})
+    write({"compose.yaml": f"{MYSQL}    volumes: ['./data:/var/lib/mysql{options}']\n"})
+    report = json.loads(archlint("gate", "HEAD", "--format", "json").out)
+    assert [finding["code"] for finding in report["since"]["fixed"]] == fixed

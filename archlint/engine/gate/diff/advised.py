@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
+from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.gate.snapshots.values import as_text, long_form
 from archlint.manifest.overrides import REMOVE
 from archlint.manifest.text.short_forms import long_form_at
@@ -50,12 +51,15 @@ def _advised_values(change: RevisionPair) -> list[AdvisedValue]:
 
 
 def _ended_findings(change: RevisionPair) -> Iterator[ReportedFinding]:
-    """Yield the base findings that are gone, or that were warnings or errors and are now info."""
+    """Yield the base findings that are gone, are now only info, or remain only for another field."""
     matching = change.matching
     yield from filter(matching.is_gone, change.documented_base.report.with_subsumed)
     for finding in change.head.report.findings:
         base = matching.base_finding_of.get(finding.fingerprint)
-        if base and finding.severity < WARNING <= base.severity:
+        if base is None:
+            continue
+        has_other_field = route_steps(finding.path)[2:] != route_steps(base.path)[2:]
+        if has_other_field or finding.severity < WARNING <= base.severity:
             yield base
 
 

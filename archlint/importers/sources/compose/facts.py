@@ -156,8 +156,9 @@ def data_mount_paths(service: Service) -> tuple[str, ...] | None:
 
 
 def _persistent_mounts(service: Service) -> list[Part]:
-    """Return the entries of `volumes` that are not tmpfs."""
-    return [item for item in service.spec["volumes"].each() if item["type"].text() != "tmpfs"]
+    """Return the entries of `volumes` that can keep what the service writes: not tmpfs, and not read-only."""
+    mounts = (item for item in service.spec["volumes"].each() if item["type"].text() != "tmpfs")
+    return [item for item in mounts if not volume_of(item, service.spec.scope.known).is_read_only]
 
 
 def _unmounted_data_folder(service: Service, targets: list[str | None]) -> str | None:

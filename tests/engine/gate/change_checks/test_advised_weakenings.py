@@ -100,3 +100,10 @@ def test_the_same_removal_hides_a_risk_beside_another_edit(gate):
     commit({"archlint.yaml": SHARDED})
     edit("archlint.yaml", REPLICATED[0], "nodes: 6")
     assert codes(gate()) == ["CHG091"]
+
+
+def test_half_of_a_fix_gets_a_caution_if_it_ends_its_part_of_the_finding(gate):
+    commit(CHART | {"chart/templates/beat.yaml": BEAT.replace("  strategy: {type: Recreate}\n", "")})
+    edit("chart/values.yaml", "2", "1")
+    assert gate("--from", "auto", ".") == []
+    assert cautions(gate) == [("chart/values.yaml", 1)]
