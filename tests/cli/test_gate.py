@@ -312,7 +312,7 @@ def test_a_misspelt_selector_in_the_base_blocks_every_check(archlint):
 
 
 def test_the_help_has_the_gates_own_defaults(archlint):
-    assert "[default: ALL]" in archlint("gate", "--help").out
+    assert "[default: ALL]" in " ".join(archlint("gate", "--help").out.split())
 
 
 # What a fork can't do

@@ -108,16 +108,16 @@ def test_a_live_manifest_decides_for_its_folder_even_if_a_root_elsewhere_applies
         "shop/k8s/kustomization.yaml": "resources: [web.yaml]\n",
         "production/kustomization.yaml": "resources: [../pay/k8s, ../shop/k8s]\n",
     }
-    cut_replicas({"pay/archlint.yaml": OTHER_TEAMS["live"] + WAIVER, **PAY, **overlays})
-    write({"pay/k8s/ledger.yaml": objects(1, "ledger")})
-    assert blocked(archlint) == SINGLE
+    cut_replicas({"pay/archlint.yaml": OTHER_TEAMS["live"], **PAY, **overlays})
+    write({"pay/archlint.yaml": OTHER_TEAMS["live"] + WAIVER, "pay/k8s/ledger.yaml": objects(1, "ledger")})
+    assert blocked(archlint, "--allow-new-ignores") == SINGLE
 
 
 def test_a_live_manifest_decides_for_the_paths_in_its_from(archlint):
     live = LIVE.replace("auto", "{kubernetes: ../pay}").replace("99.9%", "90%")
     cut_replicas({"docs/archlint.yaml": live, **PAY})
     write({"pay/k8s/refunds.yaml": objects(1, "refunds")})
-    assert blocked(archlint) == SINGLE
+    assert blocked(archlint, "--select", "LAW120") == SINGLE
 
 
 def test_a_live_manifest_without_files_is_still_an_error(archlint):

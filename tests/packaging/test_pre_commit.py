@@ -174,9 +174,9 @@ def test_the_hook_in_the_readme_works_as_written(archlint: Repository, tmp_path:
     risky = shop.commit({"archlint.yaml": CORE_RISK})
     assert (risky.returncode, outcome(risky.stdout), shop.commits) == (1, "Failed", 1), risky.stdout
     assert "PRM070" in risky.stdout
-    advised = shop.commit({"archlint.yaml": RISKY})
-    assert (advised.returncode, shop.commits) == (0, 2), advised.stdout
-    assert "LAW020" in advised.stdout
+    overloaded = shop.commit({"archlint.yaml": RISKY})
+    assert (overloaded.returncode, shop.commits) == (1, 1), overloaded.stdout
+    assert "LAW020" in overloaded.stdout
 
 
 def test_a_risky_manifest_stops_the_commit(user: User) -> None:

@@ -446,7 +446,7 @@ def test_a_merge_request_has_a_comment(change: Path, host: Any, machine: Machine
     script = "\n".join(gitlab_job(TEMPLATES["gitlab-comment.yml"])["script"])
     result = with_host(machine, host, tmp_path, "gitlab").run(SH, script, change)
     assert result.returncode == 0, result.stdout
-    assert "### archlint: passed, 1 new finding" in host.notes[1]
+    assert "### archlint: needs review, 1 new finding" in host.notes[1]
     assert ("POST", "/projects/42/merge_requests/7/notes") in host.asked
 
 

@@ -225,7 +225,6 @@ QUORUM = Protection(
     facts=(
         "brokers.voters",
         "brokers.replication.voters",
-        "datastores.replication.factor",
         "datastores.replication.members.count",
         "datastores.replication.voters",
     ),

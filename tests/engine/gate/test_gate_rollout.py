@@ -21,7 +21,8 @@ pytestmark = [pytest.mark.tier("ci"), pytest.mark.needs("sh")]
 
 PAGE = (Path(__file__).parents[3] / "docs/teams.md").read_text(encoding="utf-8")
 SCRIPTS = dict(re.findall(r"<!-- script: (\w+) -->\n```sh\n(.*?)\n```", PAGE, re.DOTALL))
-(EVERYTHING,) = re.findall(r'`(block = \["ALL"\])`', PAGE)
+(FIRST_STAGE,) = re.findall(r'`(block = \["CORE"\])`', PAGE)
+EVERYTHING = ""
 CODE = r"[A-Z]{3}\d{3}"
 MANIFEST = """\
 archlint: 1
@@ -68,7 +69,7 @@ def repository(tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", str(Path(sys.executable).parent), prepend=os.pathsep)
     monkeypatch.setenv("GIT_PREFIX", "")  # as in a git hook, where new ignores count
     git("init", "--template=", "-b", "main")
-    merge({"archlint.yaml": MANIFEST})
+    merge({"archlint.yaml": MANIFEST, "archlint.toml": FIRST_STAGE})
 
 
 def run(script: str) -> tuple[int, set[str]]:
@@ -156,7 +157,7 @@ def test_the_starter_profile_blocks_only_declared_risks(change, exit_code):
 
 @pytest.mark.parametrize(
     ("block", "replicas", "expected"),
-    [(EVERYTHING, 7, (0, set())), ("", 8, (0, set())), (EVERYTHING, 8, (1, {"ACM101"}))],
+    [(EVERYTHING, 7, (0, set())), (FIRST_STAGE, 8, (0, set())), (EVERYTHING, 8, (1, {"ACM101"}))],
 )
 def test_only_the_third_stage_enforces_company_rules(block, replicas, expected):
     merge(POLICY | {"archlint.toml": POLICY["archlint.toml"] + block})

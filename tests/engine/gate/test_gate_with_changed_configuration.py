@@ -148,12 +148,14 @@ def test_ignores_and_waivers_that_the_change_adds_do_not_count(text: str, label:
 
 
 @pytest.mark.parametrize("text", [IGNORED, WAIVED])
-def test_ignores_and_waivers_that_stood_there_count(text: str, archlint: Run) -> None:
-    """For what they are new to speak of, too."""
-    stood(archlint_yaml=text.replace("idempotency: none", "idempotency: natural"))
+@pytest.mark.parametrize(("in_base", "is_new"), [("none", False), ("natural", True)])
+def test_ignores_and_waivers_that_stood_there_count_for_what_they_covered(
+    text: str, in_base: str, is_new: bool, archlint: Run
+) -> None:
+    stood(archlint_yaml=text.replace("idempotency: none", f"idempotency: {in_base}"))
     write({"archlint.yaml": "# moved\n" + text})
     result = archlint(*OPTIONS)
-    assert (result.code, is_found(result)) == (0, False)
+    assert (result.code, is_found(result)) == (int(is_new), is_new)
 
 
 def test_a_waiver_that_the_change_widens_is_a_new_one(archlint: Run) -> None:

@@ -126,6 +126,12 @@ BILLING = PAYING | worker(call("billing", WRITE)) | service("billing", CHARGE)
 
 BLOCKED = {
     "single replica": Case("LAW120", ONE_REPLICA, NEEDS_ROTA, "book"),
+    "call that the change marks as a guess": Case(
+        "LAW120",
+        ONE_REPLICA,
+        service("web", call("rota"), fields="replicas: 3, origins: {'calls[rota].to': estimated}"),
+        "book",
+    ),
     "data without a backup": Case("OPS010", NO_BACKUP, web_calls("db", WRITE), "book"),
     "overload": Case("LAW130", OVERLOAD, NEEDS_ROTA, "book"),
     "consumer gains a payment": Case("PRM072", REDELIVERY, PAYING, "cards"),
@@ -273,11 +279,6 @@ HARMLESS = {
     "fallback": Case("LAW120", ONE_REPLICA, web_calls("rota", "access: read, fallback: degrade")),
     "fallback at a limit": Case("LAW130", OVERLOAD, web_calls("rota", "access: read, fallback: degrade")),
     "queued work can wait": Case("LAW120", ONE_REPLICA | QUEUED, WORKER_NEEDS_ROTA),
-    "guessed call": Case(
-        "LAW120",
-        ONE_REPLICA,
-        service("web", call("rota"), fields="replicas: 3, origins: {'calls[rota].to': estimated}"),
-    ),
     "partial fix": Case(
         "LAW121", ONE_ZONE | {"services.web": "replicas: 1"}, {"services.web": "replicas: 2, zones: [a]"}
     ),

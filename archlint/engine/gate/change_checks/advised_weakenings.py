@@ -8,7 +8,7 @@ from archlint.engine.findings.priority import LOSS_OF_DATA
 from archlint.engine.findings.results import Caution
 from archlint.engine.gate.diff.advised import advised_lines
 from archlint.fix import Harm, Precaution
-from archlint.plugin import Trait
+from archlint.plugin import WARNING, Trait
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -27,6 +27,9 @@ def without_advised_weakenings(report: Report, change: RevisionPair) -> tuple[Re
 
 def _is_advised(finding: ReportedFinding, change: RevisionPair) -> bool:
     if Trait.WEAKENING not in finding.traits or finding.is_removed:
+        return False
+    # A cut in a deployment file asks about something that no fix knows, such as whether a workload is a scheduler.
+    if finding.severity < WARNING and finding.address is not None:
         return False
     return (finding.file, finding.place.line) in change.analysis(advised_lines)
 

@@ -52,6 +52,10 @@ SKIPPED = {
     "compose-override": {"compose.prod.yml": WEB, "compose.override.yml": COMPOSE},
     "other-project": {"compose.yml": WEB, "quiz/compose.yml": COMPOSE},
     "other-cluster": overlay("overlays/prod", "web") | overlay("overlays/bern", "web"),
+    "overlay-of-stage": overlay("app/prod", "web")
+    | overlay("app/dev", "web")
+    | overlay("app/purple", "quiz")
+    | {"app/purple/kustomization.yaml": "resources: [../dev, app.yaml]\n"},
     "other-alternative": {
         "infra/main.tf": ROOT + 'variable "replicas" {}\n',
         "infra/prod.tfvars": "replicas = 4\n",

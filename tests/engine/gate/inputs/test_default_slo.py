@@ -35,7 +35,7 @@ def error_budget(archlint, *options: str) -> float:
 )
 def test_a_new_public_service_needs_a_second_replica(kind, rest, archlint):
     add_api(KINDS[kind] + rest)
-    assert blocked(archlint) == NEW_API
+    assert blocked(archlint, "--select", "LAW120") == NEW_API
     assert error_budget(archlint) == pytest.approx(8.766)  # 0.1% of 365.25 days
 
 
@@ -71,7 +71,7 @@ def test_neither_a_fork_nor_another_team_makes_a_deployment_best_effort(file, ar
     in_base = best_effort if file != "archlint.yaml" else best_effort.replace("best-effort", "important")
     commit({file: in_base, "k8s/web.yaml": objects(3)})
     write({file: best_effort, "k8s/api.yaml": objects(1, "api")})
-    assert blocked(archlint) == NEW_API
+    assert blocked(archlint, "--select", "LAW120") == NEW_API
 
 
 def declared(flows: str, replicas: int | None, tier: str = "important") -> str:

@@ -103,7 +103,8 @@ def test_a_comment_for_another_check_on_the_field_accepts_no_weakening(in_base, 
     accepted = base["archlint.yaml"].removesuffix("\n") + "  # archlint: ignore[LAW130] a demo\n" + load
     commit(base | {"archlint.yaml": accepted} if in_base else base)
     write({"archlint.yaml": accepted, "k8s/mail.yaml": worker("replicas: 1")})
-    assert blocked(archlint, TRUSTED) == [("CHG007", "k8s/mail.yaml")]
+    # LAW130 doesn't block there, so accepting it is no decision on the edit.
+    assert blocked(archlint, TRUSTED, "--block", "CORE") == [("CHG007", "k8s/mail.yaml")]
 
 
 def in_namespace(name: str, replicas: int | str) -> str:
