@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.priority import LOSS_OF_DATA
 from archlint.engine.findings.results import Caution
-from archlint.engine.gate.diff.advised import advised_lines
+from archlint.engine.gate.deciding.advised import advised_lines
 from archlint.fix import Harm, Precaution
 from archlint.plugin import WARNING, Trait
 from archlint.records import replace

@@ -11,7 +11,7 @@ from archlint.engine.findings.results import Edit
 from archlint.engine.gate.attribution.edit_words import edit_of_listed
 from archlint.engine.gate.change_checks.hidden_findings import hiding_manifests
 from archlint.engine.gate.change_checks.runs import ChangeCheckRun, line_origin, run_change_checks
-from archlint.engine.gate.diff.advised import only_applies_fixes
+from archlint.engine.gate.deciding.advised import only_applies_fixes
 from archlint.engine.gate.diff.effects import EditEffect
 from archlint.engine.gate.diff.fields import rollback_of
 from archlint.engine.gate.snapshots.values import as_text

@@ -43,7 +43,7 @@ class FixedFindings:
                 weakened.add((edit.pair.name, edit.component, location.snapshot.line_of(location.path)))
         if not weakened:
             return set()
-        from archlint.engine.gate.diff.advised import advised_lines
+        from archlint.engine.gate.deciding.advised import advised_lines
 
         advised = self._change.analysis(advised_lines)
         return {(system, component) for system, component, line in weakened if line not in advised}

@@ -35,6 +35,7 @@ def _stakes(finding: ReportedFinding, analyses: Analyses) -> tuple[float | None,
     load = analyses.load.requests(component)
     publishes = component.publishes if isinstance(component, Caller) else ()
     topics = (publish.topic for publish in publishes if finding.path.startswith(route_of(publish)))
-    calls = {call for topic in topics for consume in topic.consumers for call in consume.owner.calls}
+    consumers = {consume.consumer for topic in filter(None, topics) for consume in topic.consumers}
+    calls = (call for consumer in consumers for call in consumer.calls)
     writes = sum(call.may_write and harm_at_targets(call) >= Harm.HARMFUL for call in calls)
     return load.value if isinstance(load, Known) else None, writes
