@@ -12,7 +12,7 @@ from archlint.engine.findings.results import Report, ReportedFinding, Suppressed
 from archlint.engine.gate.cautions.listing import cautions_of
 from archlint.engine.gate.deciding.fixed_findings import FixedFindings
 from archlint.engine.gate.deciding.new_findings import SUPPRESSOR_NAME, NewFindings
-from archlint.engine.gate.deciding.reasons import REACHES_MORE_FLOWS
+from archlint.engine.gate.deciding.reasons import RAISES_STAKES, REACHES_MORE_FLOWS, only_raises_stakes
 from archlint.engine.gate.result import ChangeSummary
 from archlint.engine.gate.suppression.waiver_dates import WaiverDates
 from archlint.engine.reporting.causes import distinct_findings
@@ -65,6 +65,8 @@ def _listed_findings(report: Report, new_findings: NewFindings) -> Iterator[Repo
             reason = new_findings.why_not_new(finding)
             if reason is not None and reason.is_listed:
                 yield finding
+        elif only_raises_stakes(finding, new_findings.change):
+            yield replace(finding, suppressed=Suppressed(SUPPRESSOR_NAME, RAISES_STAKES))
         elif suppression.by != "baseline" and new_findings.has_new_harm(finding):
             yield replace(finding, suppressed=Suppressed(SUPPRESSOR_NAME, REACHES_MORE_FLOWS))
 

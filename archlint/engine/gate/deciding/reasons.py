@@ -44,6 +44,7 @@ if TYPE_CHECKING:
     from archlint.production.model import Production
 
 _MIN_SIBLINGS = 2
+RAISES_STAKES = "it only has more at stake, which doesn't block for this risk"
 REACHES_MORE_FLOWS = "it only reaches more flows, which doesn't block for this risk"
 
 
@@ -67,10 +68,10 @@ class NotNewReason:
 def _existed_before(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the base revision, as it was written, had the finding and it is no worse now."""
     existed = change.matching_as_written.existed_before(finding)
-    return existed and not change.matching.newly_affected(finding) and not _has_more_at_stake(finding, change)
+    return existed and not change.matching.newly_affected(finding) and not only_raises_stakes(finding, change)
 
 
-def _has_more_at_stake(finding: ReportedFinding, change: RevisionPair) -> bool:
+def only_raises_stakes(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether a manifest edit adds to the harm of an existing finding that has no exposure to show it."""
     if finding.exposure is not None or finding.severity < WARNING or not finding.harm or finding.address:
         return False
@@ -441,7 +442,7 @@ REASONS = (
     # The same risk, no worse. These come first, so that no other reason lists a finding that nobody needs to hear of.
     NotNewReason("already existed at {revision}", _existed_before, is_listed=False, for_changes=True),
     NotNewReason("only names or formatting changed", _has_same_facts, is_listed=False),
-    NotNewReason("it only has more at stake, which doesn't block for this risk", _has_more_at_stake),
+    NotNewReason(RAISES_STAKES, only_raises_stakes),
     NotNewReason(REACHES_MORE_FLOWS, _only_reaches_more_flows),
     # Production had the risk, whatever the change edits.
     NotNewReason("it already exists on the merged branch", None, for_changes=True),

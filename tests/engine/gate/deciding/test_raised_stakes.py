@@ -37,8 +37,9 @@ PAYS = "calls: [{to: pay, access: ACCESS, timeout: 5s, retries: none, idempotenc
         ("calls: []", PAYS.replace("ACCESS", "read"), []),
     ],
 )
-def test_more_load_or_a_new_payment_is_listed(gate, old, new, listed):
-    commit({"archlint.yaml": SHOP})
+@pytest.mark.parametrize("comment", ["", "  # archlint: ignore[PRM190] a job repairs it"], ids=["existing", "ignored"])
+def test_more_load_or_a_new_payment_is_listed(gate, old, new, listed, comment):
+    commit({"archlint.yaml": SHOP.replace("via: direct}]", "via: direct}]" + comment)})
     edit("archlint.yaml", old, new)
     assert gate("--select", "LAW132,PRM190") == []
     revealed = set(gate.report["since"]["revealed"])
