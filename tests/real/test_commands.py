@@ -403,7 +403,9 @@ def test_redis_shows_what_blocks_it(redis, step):
 
 def test_redis_promotes_a_replica(redis, step):
     def run(failover, words):
-        return step(f"technology: redis@7, mode: standalone, nodes: 2, {failover}", words, replica, client=redis.client)
+        # A standalone Redis never fails over by itself.
+        mode = "mode: standalone, " if failover == MANUAL else ""
+        return step(f"technology: redis@7, {mode}nodes: 2, {failover}", words, replica, client=redis.client)
 
     primary = redis.start()
     replica = redis.replica_of(primary)
