@@ -19,6 +19,7 @@ from archlint.production.values import plain
 from archlint.records import dataclass, replace
 
 if TYPE_CHECKING:
+    from archlint.production.dumps import BackupJob
     from archlint.production.workloads import Workload
 
 T = TypeVar("T", bound=Object | Resource | Inputs, covariant=True)
@@ -301,6 +302,12 @@ class Revisions:
         return self._switched_addresses.get(address) or self._renamed_address(address)
 
     @cached_property
+    def _base_backup_jobs(self) -> list[BackupJob]:
+        from archlint.production.dumps import backup_jobs
+
+        return backup_jobs(self.before)
+
+    @cached_property
     def _traffic(self) -> TrafficChange:
         before = self.before.links.backends if self.before.links else ()
         after = self.after.links.backends if self.after.links else ()
@@ -341,6 +348,11 @@ class Revisions:
 def traffic_of(revisions: Revisions) -> TrafficChange:
     """Return how the change moves traffic. This is not a member, because those are part of the plugin API."""
     return revisions._traffic
+
+
+def base_backup_jobs(revisions: Revisions) -> list[BackupJob]:
+    """Return the backup jobs of the base revision. They are found once, for all checks."""
+    return revisions._base_backup_jobs
 
 
 def compared_objects(revisions: Revisions) -> list[tuple[Object, Object]]:

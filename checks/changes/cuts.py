@@ -7,9 +7,14 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from archlint.checks.changes import guarded
 from archlint.checks.changes.value_pairs import changed_values, object_values, resource_values
-from archlint.production.changes import Revisions, compared_inputs, compared_objects, compared_resources
+from archlint.production.changes import (
+    Revisions,
+    base_backup_jobs,
+    compared_inputs,
+    compared_objects,
+    compared_resources,
+)
 from archlint.production.defaults import default_of
-from archlint.production.dumps import backup_jobs
 from archlint.production.identity import KUBERNETES, Address
 from archlint.production.objects import Object
 from archlint.production.parts import Part
@@ -107,7 +112,7 @@ def _cuts_of_backup_jobs(revisions: Revisions) -> Iterator[Cut]:
     for old, new in revisions.kept_objects:
         for value in object_values(old, new) if old.kind == "CronJob" else ():
             is_rarer = value.keys == ("spec", "schedule") and cut_of(("backup", *value.keys), *_levels(value))
-            if is_rarer and any(job.thing.address == old.address for job in backup_jobs(revisions.before)):
+            if is_rarer and any(job.thing.address == old.address for job in base_backup_jobs(revisions)):
                 yield Cut("backups", new.address, value)
 
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from archlint.checks.changes import guarded
 from archlint.checks.changes.value_pairs import changed_values
 from archlint.checks.changes.weakenings import provides_safeguard
-from archlint.production.changes import Change, Revisions
+from archlint.production.changes import Change, Revisions, base_backup_jobs
 from archlint.production.dumps import ANY_ENGINE, BackupJob, backup_jobs, is_datastore, store_name, text_of
 from archlint.production.identity import Address
 from archlint.production.naming import name_address, name_list
@@ -30,7 +30,7 @@ class LostBackup(NamedTuple):
 
 def lost_backups(revisions: Revisions) -> Iterator[LostBackup]:
     """Yield an edit for each backup job that ran before the change, unless it or its successor does the same work."""
-    old_jobs = {id(job.thing): job for job in backup_jobs(revisions.before) if job.stopped_by is None}
+    old_jobs = {id(job.thing): job for job in base_backup_jobs(revisions) if job.stopped_by is None}
     new_jobs = {id(job.thing): job for job in backup_jobs(revisions.after)}
     changes: list[Change[Object | Resource]] = [Change(old, new) for old, new in revisions.kept_objects]
     changes += (change for change in revisions.objects if change.before is None or change.after is None)

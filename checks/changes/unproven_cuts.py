@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from archlint.plugin import INFO, Trait, check, either
-from archlint.production.changes import Revisions
+from archlint.production.changes import Revisions, base_backup_jobs
 from archlint.production.edited_fields import EditedField
 from archlint.production.findings import FileFinding
 from archlint.production.naming import name_address, name_list
@@ -153,10 +153,9 @@ def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
     from archlint.checks.changes.cuts import cut_by_deletion, cut_values
     from archlint.checks.changes.queue_names import abandoned_queues, half_renames
     from archlint.checks.changes.volumes import unproven_mount_edit
-    from archlint.production.dumps import backup_jobs
 
     yield from map(_cut_finding, cut_values(revisions))
-    if backup_jobs(revisions.before):
+    if base_backup_jobs(revisions):
         from archlint.checks.changes.lost_backups import lost_backups
 
         yield from (_backup_finding(loss) for loss in lost_backups(revisions) if not loss.is_certain)

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.plugin import WARNING, Trait, Unknown, check, either
-from archlint.production.changes import Revisions, traffic_of
+from archlint.production.changes import Revisions, base_backup_jobs, traffic_of
 from archlint.production.edited_fields import EditedField
 from archlint.production.findings import CautionedFinding, FileFinding, key_in_file
 from archlint.production.identity import COMPOSE, TERRAFORM
@@ -159,9 +159,8 @@ def _summary(key: str, owner: str) -> str:
 def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
     from archlint.checks.changes.unknown_safeguards import edited_unknown_safeguards
     from archlint.checks.changes.weakenings import weakenings
-    from archlint.production.dumps import backup_jobs
 
-    jobs = {job.thing.address for job in backup_jobs(revisions.before)}
+    jobs = {job.thing.address for job in base_backup_jobs(revisions)}
     if jobs:
         from archlint.checks.changes.lost_backups import lost_backups
 

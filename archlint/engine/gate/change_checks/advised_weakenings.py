@@ -8,6 +8,7 @@ from archlint.engine.findings.priority import LOSS_OF_DATA
 from archlint.engine.findings.results import Caution
 from archlint.engine.gate.deciding.advised import advised_lines
 from archlint.fix import Harm, Precaution
+from archlint.phrases import with_full_stop
 from archlint.plugin import WARNING, Trait
 from archlint.records import replace
 
@@ -36,5 +37,5 @@ def _is_advised(finding: ReportedFinding, change: RevisionPair) -> bool:
 
 def _as_caution(finding: ReportedFinding) -> Caution:
     harm: Harm = "data-loss" if finding.harm >= LOSS_OF_DATA else "outage"
-    precaution = Precaution(finding.path, harm, f"{finding.message.removesuffix('.')}.", source="")
+    precaution = Precaution(finding.path, harm, with_full_stop(finding.message), source="")
     return Caution(precaution, finding.file, finding.place.line)
