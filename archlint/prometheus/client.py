@@ -113,6 +113,11 @@ class Client:
         password = access.password or unquote(parts.password or "")
         self._headers = _headers(access, unquote(parts.username or ""), password)
         authorization = self._headers.get("Authorization", "").partition(" ")[2]
+        if authorization and parts.scheme == "http" and parts.hostname not in _LOOPBACK:
+            raise UsageError(
+                f"archlint doesn't send a token or password to {parts.hostname} over plain HTTP; use HTTPS, or "
+                "port forwarding to localhost, as with `kubectl port-forward`"
+            )
         self._secrets = [secret for secret in (authorization, password) if secret]
 
         self._timeout = access.timeout

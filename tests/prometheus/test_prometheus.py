@@ -9,7 +9,7 @@ import ssl
 import struct
 import subprocess
 import threading
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from urllib.parse import parse_qs, parse_qsl
@@ -18,6 +18,7 @@ import pytest
 
 from archlint.cli.main import main
 from archlint.editing.values import edited
+from archlint.files.errors import UsageError
 from archlint.manifest.loading import load
 from archlint.prometheus import client
 
@@ -261,6 +262,24 @@ def test_no_redirect_is_followed(serve, write, monkeypatch):
     code, printed = write(serve(lambda h: h.reply(302, b"", Location=f"{other.url}/login?state=1")).url)
     assert (code, other.seen) == (2, [])
     assert f"redirects to {other.url}/login, but" in printed
+
+
+@pytest.mark.parametrize(
+    ("url", "token", "is_rejected"),
+    [
+        ("http://metrics.example.com", "t0ken", True),
+        ("HTTP://localhost.example.com:9090", "t0ken", True),
+        ("http://me:t0ken@metrics.example.com", None, True),
+        ("http://metrics.example.com", None, False),
+        ("https://metrics.example.com", "t0ken", False),
+        ("http://localhost:9090", "t0ken", False),
+        ("http://[::1]:9090", "t0ken", False),
+    ],
+)
+def test_credentials_need_https_except_on_loopback(url, token, is_rejected):
+    # A client connects only for a query, so nothing is sent here.
+    with pytest.raises(UsageError, match="HTTPS") if is_rejected else nullcontext():
+        client.Client(client.Access(url, 1, token=token))
 
 
 def test_no_credential_is_printed(serve, run, write, monkeypatch):
