@@ -25,7 +25,9 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@v7
         with:
-          python-version: "3.15"
+          python-version: | # the last is the default; a test runs pre-commit on the other
+            3.14
+            3.15
           cache: pip
           cache-dependency-path: .ci/constraints.txt
       - run: .ci/run

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import sys
 from pathlib import Path
 
@@ -27,7 +28,7 @@ def web(replicas: int) -> dict[str, str]:
 def with_hook(folder: Path, git_template: Path, arguments: list[str], hook_id: str = "archlint-changes") -> Repository:
     shop = new_repository(folder / "shop", folder / "home", git_template)
     shop.environment["PATH"] = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
-    hook = ALL[hook_id] | {"language": "system", "args": arguments}
+    hook = ALL[hook_id] | {"language": "system", "language_version": "default", "args": arguments}
     (shop.folder / ".pre-commit-config.yaml").write_text(
         yaml.safe_dump({"repos": [{"repo": "local", "hooks": [hook]}]})
     )
@@ -110,7 +111,7 @@ def test_a_linked_work_tree(shop: Repository, tmp_path: Path) -> None:
 def test_a_pipeline_is_not_green_for_ever(shop: Repository) -> None:
     shop.git("update-ref", "refs/remotes/origin/main", "HEAD")
     shop.commit(web(1), "--no-verify")
-    assert outcome(shop.pre_commit("run", "--all-files").stdout) == "Passed"
+    assert "LAW120" in shop.pre_commit("run", "--all-files").stdout
     assert "LAW120" in shop.pre_commit("run", "--from-ref", "origin/main", "--to-ref", "HEAD").stdout
     shop.environment["CI"] = "true"
     refused = shop.pre_commit("run", "--all-files").stdout
@@ -149,6 +150,26 @@ def test_the_gate_compares_a_commit_with_the_last_one_and_allows_an_ignore(gated
     gated.commit(web(1), "--no-verify")
     (gated.folder / "untracked.yaml").write_text(*deployed("new", 1).values())
     assert outcome(gated.run("git", "commit", "--allow-empty", "-m", "nothing").stdout) == "Passed"
+
+
+@pytest.mark.tier("ci")
+def test_with_nothing_staged_the_gate_checks_the_branch_or_says_that_it_checked_nothing(gated: Repository) -> None:
+    def verdicts(output: str) -> list[str]:
+        return re.findall(r"(?m)^(Passed|Incomplete|Failed): .* since (\w+)", output)
+
+    assert verdicts(gated.pre_commit("run", "--all-files").stdout) == [("Incomplete", "HEAD")]
+    gated.git("switch", "-c", "topic")
+    gated.commit(web(1) | {"README.md": "Shop \n"}, "--no-verify")
+    assert verdicts(gated.pre_commit("run", "--all-files").stdout) == [("Failed", "main")]
+    (gated.folder / "README.md").write_text("Shop\n")  # as by an earlier hook that fixes files
+    assert verdicts(gated.pre_commit("run", "--all-files").stdout) == [("Failed", "main")]
+    gated.git("add", "README.md")
+    assert verdicts(gated.pre_commit("run", "--all-files").stdout) == [("Passed", "HEAD")]
+    gated.commit({})
+    # A commit isn't blocked for those before it.
+    assert verdicts(gated.run("git", "commit", "--amend", "-m", "reworded").stdout) == [("Incomplete", "HEAD")]
+    gated.git("branch", "--delete", "main")
+    assert verdicts(gated.pre_commit("run", "--all-files").stdout) == [("Incomplete", "HEAD")]
 
 
 @pytest.mark.tier("ci")

@@ -4,8 +4,11 @@ from __future__ import annotations
 
 import re
 import runpy
+import shutil
+import subprocess
 import sys
-from dataclasses import dataclass
+import tomllib
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
@@ -177,6 +180,23 @@ def test_the_hook_in_the_readme_works_as_written(archlint: Repository, tmp_path:
     overloaded = shop.commit({"archlint.yaml": RISKY})
     assert (overloaded.returncode, shop.commits) == (1, 1), overloaded.stdout
     assert "LAW020" in overloaded.stdout
+
+
+def test_the_hook_installs_when_pre_commit_runs_on_an_older_python(user: User, tmp_path: Path) -> None:
+    older = shutil.which("python3.14") or pytest.skip("python3.14 is not installed")
+    subprocess.run([older, "-m", "venv", "--without-pip", tmp_path / "older"], check=True)
+    python = str(tmp_path / "older" / "bin" / "python")
+    subprocess.run([sys.executable, "-m", "pip", "--quiet", "--python", python, "install", "pre-commit"], check=True)
+    shop = replace(user, home=tmp_path / "home").with_hook({"id": "archlint-gate"})
+    assert shop.run(python, "-m", "pre_commit", "install", "--overwrite").returncode == 0
+    safe = shop.commit({"archlint.yaml": SAFE})
+    assert (safe.returncode, outcome(safe.stdout)) == (0, "Passed"), safe.stdout
+    assert "PRM070" in shop.commit({"archlint.yaml": CORE_RISK}).stdout
+
+
+def test_each_hook_asks_for_the_oldest_python_that_archlint_supports() -> None:
+    required = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]["requires-python"]
+    assert {hook["language_version"] for hook in ALL.values()} == {required.replace(">=", "python")}
 
 
 def test_a_risky_manifest_stops_the_commit(user: User) -> None:

@@ -30,7 +30,14 @@ ALL_FAIL = dict.fromkeys(ALL, "Failed")
 
 def configuration(arguments: dict[str, list[str]]) -> dict[str, str]:
     hooks = [
-        hook | {"name": id, "language": "system", "verbose": True, "args": arguments.get(id, [])}
+        hook
+        | {
+            "name": id,
+            "language": "system",
+            "language_version": "default",
+            "verbose": True,
+            "args": arguments.get(id, []),
+        }
         for id, hook in ALL.items()
     ]
     return {".pre-commit-config.yaml": yaml.safe_dump({"repos": [{"repo": "local", "hooks": hooks}]})}
