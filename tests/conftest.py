@@ -15,7 +15,7 @@ from hypothesis.internal.entropy import deterministic_PRNG
 import archlint
 from archlint.engine.registry import plugins
 from archlint.engine.running import visiting
-from archlint.files import hook, keys
+from archlint.files import ci, keys
 from archlint.knowledge import catalogue
 
 pytest.register_assert_rewrite("tests.support")
@@ -45,7 +45,7 @@ def pytest_configure() -> None:
     os.environ["COLUMNS"] = ""  # readline exports 80, at which reports of child processes would wrap
     for name in ("ARCHLINT_FORMAT", "NO_COLOR", "FORCE_COLOR"):  # they would change what a command prints
         os.environ.pop(name, None)
-    for name in (*hook._CI_VARIABLES, "GITHUB_EVENT_PATH", "CI_DEFAULT_BRANCH", "GIT_PREFIX"):
+    for name in (*ci._PROVIDER_BY_SIGN, "GITHUB_EVENT_PATH", "CI_DEFAULT_BRANCH", "GIT_PREFIX"):
         os.environ.pop(name, None)  # the gate would take the pipeline that runs the tests for its own
     gc.set_threshold(5_000, 100, 100)
     visiting.NOTHING_TO_COMPUTE = ()  # an overflow is a fault; test_extremes.py allows it again

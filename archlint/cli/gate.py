@@ -13,10 +13,11 @@ from archlint.cli import check
 from archlint.cli.gate_inputs import with_gate_inputs
 from archlint.cli.parameters import expand_pattern
 from archlint.cli.settings import RunSettings
+from archlint.files.ci import ci_variable
 from archlint.files.discovery import repository_root, searched_paths
 from archlint.files.errors import UsageError
-from archlint.files.git import HEAD
-from archlint.files.hook import PASS_BASE, base_of_gate, ci_variable, has_tracked_changes, is_trusted_change
+from archlint.files.git import HEAD, Repository
+from archlint.files.hook import PASS_BASE, base_of_gate, has_tracked_changes, is_trusted_change, may_have_no_commits
 from archlint.files.paths import relative_path
 from archlint.files.revision import only_repository_around
 from archlint.notes import SETUP, Note
@@ -59,7 +60,7 @@ def _options_of_check() -> list[click.Parameter]:
 def command(context: click.Context, /, **options: Any) -> int:
     """Block a change that adds a risk, compared with the branch or commit BASE.
 
-    In CI, BASE defaults to the base of the pull request or merge queue, or the commit before a push to the default
+    In CI, BASE defaults to the base of the pull request or merge queue, or the commit before a push to a long-lived
     branch. Under pre-commit it defaults to the last commit, and otherwise to the default branch.
 
     It checks the manifests, deployment files and changed code of the whole repository, or of PATHS. The configuration
@@ -68,16 +69,17 @@ def command(context: click.Context, /, **options: Any) -> int:
     Exit codes: 0 nothing blocks, 1 blocked, 2 usage error or no base, 3 a check couldn't run, 130 interrupted.
     """
     base, paths = _base_and_paths(options)
-    has_terminal = any(map(os.isatty, _STANDARD_STREAMS))
+    repository = only_repository_around(searched_paths(paths, options["stdin_filename"])[:1])
+    is_trusted = is_trusted_change(repository, os.environ, has_terminal=any(map(os.isatty, _STANDARD_STREAMS)))
     context.params.update(
         paths=paths,
-        new_since=_find_base(base, paths, options["stdin_filename"]),
-        allow_new_ignores=options["allow_new_ignores"] or is_trusted_change(os.environ, has_terminal=has_terminal),
+        new_since=_find_base(base, repository),
+        allow_new_ignores=options["allow_new_ignores"] or is_trusted,
         allow_empty=options["allow_empty"] or options["show_settings"] or options["show_files"],
     )
     settings = RunSettings(context)
     assert settings.revision is not None
-    _reject_comparison_with_itself(settings.revision)
+    _reject_comparison_with_itself(settings.revision, is_given=base is not None)
     return check.run_check(context, settings, _with_defaults, **context.params)
 
 
@@ -93,13 +95,10 @@ def _base_and_paths(options: dict[str, Any]) -> tuple[str | None, tuple[str, ...
     return base, tuple(match for path in paths for match in expand_pattern(path, not options["source"]))
 
 
-def _find_base(base: str | None, paths: tuple[str, ...], stdin_filename: str | None) -> str:
+def _find_base(base: str | None, repository: Repository) -> str:
     """Return the given base, or else that of the environment. Raises UsageError, with what to pass, if it's missing."""
-    if base is not None and not os.path.lexists(base):
-        return base
-    repository = only_repository_around(searched_paths(paths, stdin_filename)[:1])
     if base is not None:
-        if not repository.has(base) and not repository.in_remotes(base):
+        if os.path.lexists(base) and not repository.has(base) and not repository.in_remotes(base):
             raise UsageError(f"`{base}` is a path, but the first argument is the base; {PASS_BASE}, before any paths")
         return base
     found = base_of_gate(repository, os.environ)
@@ -108,13 +107,15 @@ def _find_base(base: str | None, paths: tuple[str, ...], stdin_filename: str | N
     return found
 
 
-def _reject_comparison_with_itself(revision: Revision) -> None:
+def _reject_comparison_with_itself(revision: Revision, *, is_given: bool) -> None:
     """Raise UsageError if the base in CI already has the commit to check, so that any change would pass."""
     variable = ci_variable(os.environ)
     if not variable or not revision.commit or revision.commit != (revision.head.commit or revision.head.checkout.head):
         return
     # A job may check its own edits. Against any other base, such edits are only left over from its build.
     if revision.revision == HEAD and has_tracked_changes(revision.repository):
+        return
+    if not is_given and may_have_no_commits(revision.repository, os.environ):
         return
     raise UsageError(
         f"no change to check, because the base `{revision.revision}` already has this commit, and `{variable}` shows "

@@ -10,8 +10,9 @@ Start at `tree.py`. A `Tree` is what the readers of a repository see: the disk, 
   `belonging.py` decide which files count, and `inventory.py` records what was read or skipped. `input_split.py` says
   which deployment files the gate compares beside the manifests.
 - Revisions: `revision.py` is the base, `old_manifests.py` has its manifests, and `newer.py` is the head. `files.py` is
-  the interface for reading configuration from the disk or the base. `git.py` and `blobs.py` read git's objects, and
-  `hook.py` reads the change and the trust in its author from the variables of pre-commit and CI.
+  the interface for reading configuration from the disk or the base. `git.py` and `blobs.py` read git's objects.
+- Bases: `hook.py` chooses the change and the trust in its author under pre-commit and in CI. `ci.py` has the variables
+  of each CI system, and `branch_builds.py` the base of a build without a pull request.
 - Caching: `disk_cache.py` stores entries, and `keys.py` has parts of their keys. `import_cache.py` caches results made
   from deployment files, and `blanking.py` keeps those files' words off the disk, because any word may be a password.
   `reads.py` and `listings.py` record what a result depends on.

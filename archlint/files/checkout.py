@@ -69,11 +69,14 @@ class Checkout:
         heads = [commit] if commit else [self.resolve(HEAD), *self.merge_heads]
         if heads == [target]:
             return target
-        if base := self.repository.merge_base(target, *heads):
+        base = self.repository.merge_base(target, *heads)
+        # History that a shallow clone lacks may lead to a newer merge base, unless one side has all of the other.
+        if base in (target, *heads) or (base and not self.repository.has_missing_history([target, *heads], base)):
             return base
+        sides = f"`{revision}` and {commit or HEAD}"
         if self.repository.is_shallow():
-            raise UsageError(f"`{revision}` and {commit or HEAD} have no merge base in this shallow clone; {FETCH_ALL}")
-        raise UsageError(f"`{revision}` and {commit or HEAD} have no common ancestor")
+            raise UsageError(f"can't find the merge base of {sides} in this shallow clone; {FETCH_ALL}")
+        raise UsageError(f"{sides} have no common ancestor")
 
     def location(self, path: str) -> str:
         """Return the absolute path of the operating system for a path of git."""

@@ -23,6 +23,10 @@ _DEFAULT_BRANCHES = ("HEAD", "main", "master")
 _OLDEST_GIT = (2, 18)
 """The first whose `status` knows `--no-renames`."""
 _WRONG_USAGE = 129
+_BRANCHES, _REMOTES = "refs/heads/", "refs/remotes/"
+_REF_NAME = re.compile(r"(?:[^~^:@]|@(?!\{)){1,1000}")
+"""The start of a revision such as `main~2` or `main@{1}`."""
+_IS_UNAMBIGUOUS = re.compile(r"HEAD|refs/.{1,1000}|[0-9a-f]{40,64}")
 _FILE_HEADER = re.compile(rb"([0-9a-f]+) blob ([0-9]+)")
 
 HEAD = "HEAD"
@@ -64,7 +68,41 @@ class Repository:
 
     def merge_base(self, *commits: str) -> str:
         """Return the best common ancestor of the first commit and the others, or "" if there is none."""
-        return _decode_line(self._git("merge-base", *commits).stdout)
+        return _decode_line(self._git("merge-base", "--", *map(self._full_name, commits)).stdout)
+
+    def is_ancestor(self, commit: str, descendant: str) -> bool:
+        """Return whether a commit is in the history of another, or is that commit."""
+        names = map(self._full_name, (commit, descendant))
+        return self._git("merge-base", "--is-ancestor", "--", *names).returncode == 0
+
+    def has_missing_history(self, commits: Sequence[str], base: str) -> bool:
+        """Return whether a shallow clone lacks a part of the history of `commits` that `base` may not have."""
+        if not self.is_shallow():
+            return False
+        ends = self._git_output("rev-list", "--max-parents=0", *commits, "--not", base, "--").split()
+        return any(self.recorded_parents(_decode_line(commit)) for commit in ends)
+
+    def remote_branches(self) -> list[str]:
+        """Return the names of the fetched branches of `origin`, such as `main`."""
+        names = self._git_output("for-each-ref", "--format=%(refname:lstrip=3)", f"{_REMOTES}origin/")
+        return os.fsdecode(names).split()
+
+    def branch_forked_from(self, branches: Sequence[str], default: str) -> str | None:
+        """Return the remote branch that HEAD shares its newest commit with, unless `default` has that commit too.
+
+        Only the first parents of a branch count, because it may have merged an earlier state of HEAD.
+        """
+        if not self.has(default):
+            return None
+        refs = [_REMOTES + branch for branch in branches]
+        outside_default = ("--not", self._full_name(default), "--")
+        on_branches = set(self._git_output("rev-list", "--first-parent", *refs, *outside_default).split())
+        own = self._git_output("rev-list", "--topo-order", HEAD, *outside_default).split()
+        fork = next((_decode_line(commit) for commit in own if commit in on_branches), None)
+        if fork is None:
+            return None
+        name = self._git_output("for-each-ref", "--count=1", "--format=%(refname:lstrip=2)", "--contains", fork, *refs)
+        return os.fsdecode(name).strip()
 
     def published_ancestors(self, commit: str, base: str) -> list[str]:
         """Return the newest commits in the history of `commit` that a remote has, and that `base` does not contain."""
@@ -119,7 +157,22 @@ class Repository:
 
     def has(self, commit: str) -> bool:
         """Return whether the repository has the commit."""
-        return self._git("cat-file", "-e", f"{commit}^{{commit}}").returncode == 0
+        return self._git("cat-file", "-e", f"{self._full_name(commit)}^{{commit}}").returncode == 0
+
+    def _full_name(self, revision: str) -> str:
+        """Return a revision with the full name of its branch, because git prefers a tag with the same short name."""
+        name = _REF_NAME.match(revision)
+        if not name or _IS_UNAMBIGUOUS.fullmatch(name[0]):
+            return revision
+        # If `origin` hasn't been fetched, no tag or local branch may stand in for its branch.
+        if revision.startswith("origin/"):
+            return _REMOTES + revision
+        refs = [prefix + name[0] for prefix in ((_REMOTES, _BRANCHES) if "/" in name[0] else (_BRANCHES,))]
+        existing = os.fsdecode(self._git_output("for-each-ref", "--format=%(refname)", *refs)).split()
+        return next((ref + revision[name.end() :] for ref in refs if ref in existing), revision)
+
+    def has_staged_changes(self) -> bool:
+        return self._git("diff-index", "--cached", "--quiet", HEAD, "--").returncode != 0
 
     def changed_between(self, commit: str, other: str) -> list[str]:
         """Return the paths that differ between two commits."""
@@ -261,19 +314,21 @@ class Repository:
         remotes = self._remotes()
         if ref := self.default_branch(remotes[0] if len(remotes) == 1 else "origin"):
             # This also follows `origin/HEAD` to its branch.
-            return os.fsdecode(self._git_output("rev-parse", "--abbrev-ref", ref)).strip()
+            full_name = os.fsdecode(self._git_output("rev-parse", "--symbolic-full-name", ref))
+            return full_name.strip().removeprefix(_REMOTES)
         configured = os.fsdecode(self._git("config", "init.defaultBranch").stdout).split()
         return next((name for name in ("main", "master", *configured) if self.has(f"refs/heads/{name}")), None)
 
     def content_in_default_branch(self, path: str) -> bytes:
         """Return a file's content in the default branch. Raises UsageError if the branch or file does not exist."""
         branch = self.default_branch("origin") or next(filter(self.has, ("main", "master")), "main")
-        return self._git_output("cat-file", "blob", f"{branch}:{path}")
+        return self._git_output("cat-file", "blob", f"{self._full_name(branch)}:{path}")
 
     def resolve(self, revision: str) -> str:
         """Return the id of the commit that a revision names. Raises UsageError if there is none."""
         reject_invalid_revision(revision)
-        process = self._git("rev-parse", "--verify", "--quiet", "--end-of-options", revision + "^{commit}")
+        commit = f"{self._full_name(revision)}^{{commit}}"
+        process = self._git("rev-parse", "--verify", "--quiet", "--end-of-options", commit)
         if process.returncode == 0 and not process.stdout.startswith(b"^"):  # `^main` is all but main
             return _decode_line(process.stdout)
         if revision == HEAD:
@@ -284,7 +339,11 @@ class Repository:
         """Return the names that a revision has in the fetched remotes, such as `origin/main` for `main`."""
         if re.match(rf"{HEAD}\b", revision):  # `origin/HEAD~1` is not what `HEAD~1` means
             return []
-        return list(filter(self.has, (f"{remote}/{revision}" for remote in self._remotes())))
+        remotes = self._remotes()
+        # Anyone who can push may name a branch like a commit, or like a remote's branch.
+        if _IS_UNAMBIGUOUS.fullmatch(revision) or revision.partition("/")[0] in remotes:
+            return []
+        return list(filter(self.has, (f"{remote}/{revision}" for remote in remotes)))
 
     def _remotes(self) -> list[str]:
         return os.fsdecode(self._git("remote").stdout).split()

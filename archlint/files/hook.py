@@ -1,10 +1,11 @@
-"""Reads from the variables of pre-commit and CI which change a run is about, and whether its author is trusted."""
+"""Decides which change a run is about under pre-commit or in CI, and whether its author is trusted."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
+from archlint.files import ci
 from archlint.files.errors import UsageError
 
 if TYPE_CHECKING:
@@ -12,33 +13,7 @@ if TYPE_CHECKING:
 
 _PIPELINES = ("CI", "TF_BUILD")
 """Azure Pipelines sets only the second."""
-_BASE_COMMITS = ("CI_MERGE_REQUEST_TARGET_BRANCH_SHA", "CI_MERGE_REQUEST_DIFF_BASE_SHA")
-"""GitLab's variables. The first is set only for merged results, whose checkout also has the target's newer commits."""
-_BASE_BRANCHES = (
-    "GITHUB_BASE_REF",
-    "SYSTEM_PULLREQUEST_TARGETBRANCH",  # Azure Pipelines: `refs/heads/main`, or `main` for a repository on GitHub
-    "CI_MERGE_REQUEST_TARGET_BRANCH_NAME",  # GitLab, where a job passes on only some variables
-    "CHANGE_TARGET",  # Jenkins
-    "BITBUCKET_PR_DESTINATION_BRANCH",
-)
-_CI_VARIABLES = (
-    *_PIPELINES,
-    # A job may set `CI=false` for a build tool, and a container may get only some variables.
-    "GITHUB_ACTIONS",
-    "GITHUB_EVENT_NAME",
-    "GITLAB_CI",
-    "CI_PIPELINE_SOURCE",
-    *_BASE_COMMITS,
-    *_BASE_BRANCHES,
-    # These systems don't set `CI`, or not in all versions. Source: vendors.json of the ci-info package.
-    "JENKINS_URL",
-    "TEAMCITY_VERSION",
-    "CODEBUILD_BUILD_ARN",
-    "BUILDER_OUTPUT",
-    "GO_PIPELINE_LABEL",
-    "bamboo_planKey",
-)
-_FOR_PRE_COMMIT = "run `pre-commit run --from-ref BASE --to-ref HEAD`"
+PASS_RANGE = "run `pre-commit run --from-ref BASE --to-ref HEAD`"
 PASS_BASE = "pass the branch or commit to compare with, as in `archlint gate origin/main`"
 
 
@@ -75,21 +50,31 @@ def _is_checkout(environment: Mapping[str, str]) -> bool:
     return "PRE_COMMIT_CHECKOUT_TYPE" in environment
 
 
-def base_of_hook(repository: Repository, environment: Mapping[str, str]) -> str:
-    """Return the revision to compare with under pre-commit: `--from-ref`, the pull request's base, or HEAD.
+def _is_run_by_git(environment: Mapping[str, str]) -> bool:
+    # Git sets GIT_PREFIX for all its hooks. At the root of the repository, it is empty.
+    return "GIT_PREFIX" in environment
 
+
+def base_of_hook(repository: Repository, environment: Mapping[str, str]) -> str:
+    """Return the revision to compare with under pre-commit.
+
+    That is `--from-ref`, the pull request's base, the default branch if `pre-commit run` has nothing staged, or HEAD.
     Raises UsageError in a pipeline that would always compare a commit with itself.
     """
     if from_ref := _from_ref(environment):
         return from_ref
-    if base := _base_of_pull_request(environment, _FOR_PRE_COMMIT):
+    if base := _base_of_pull_request(environment, PASS_RANGE):
         return base
-    if not _first_set(environment, _PIPELINES) or has_tracked_changes(repository):
+    if ci.first_set(environment, _PIPELINES) and not has_tracked_changes(repository):
+        raise UsageError(
+            "no change to check, because nothing differs from HEAD and this pipeline has no pull request; "
+            f"{PASS_RANGE}, or set SKIP=archlint-changes"
+        )
+    if _is_run_by_git(environment) or _is_checkout(environment) or repository.has_staged_changes():
         return "HEAD"
-    raise UsageError(
-        "no change to check, because nothing differs from HEAD and this pipeline has no pull request; "
-        f"{_FOR_PRE_COMMIT}, or set SKIP=archlint-changes"
-    )
+    # pre-commit.ci sets no variable, so it looks like this too.
+    default = repository.default_branch_name()
+    return default if default and repository.merge_base(default, "HEAD") not in ("", repository.head()) else "HEAD"
 
 
 def base_of_gate(repository: Repository, environment: Mapping[str, str]) -> str:
@@ -97,19 +82,25 @@ def base_of_gate(repository: Repository, environment: Mapping[str, str]) -> str:
 
     Under pre-commit, HEAD stands for what `base_of_hook` or the push chooses.
     """
-    has_range = is_push(environment) or _from_ref(environment)
-    if is_hook(environment) and (has_range or not ci_variable(environment)):
+    if is_hook(environment) and (is_push(environment) or _from_ref(environment)):
         return "HEAD"
+    if not ci.ci_variable(environment):
+        return "HEAD" if is_hook(environment) else _default_branch(repository)
     if base := _base_of_pull_request(environment, PASS_BASE):
         _reject_other_checkout(repository, environment)
         return "HEAD" if is_hook(environment) else base
-    # The first push of a branch has only zeros.
-    if (before := _before_push_to_default_branch(environment)) and before.strip("0"):
+    from archlint.files.branch_builds import commit_before_build, parent_branch
+
+    build = ci.build_of(environment)
+    if before := commit_before_build(repository, build):
         return before
     if is_hook(environment) and has_tracked_changes(repository):
         return "HEAD"  # a job that makes a commit
-    if name := _default_branch_of_pipeline(environment):
-        return f"origin/{name}"
+    default = f"origin/{build.default_branch}" if build.default_branch else _default_branch(repository)
+    return parent_branch(repository, build, default)
+
+
+def _default_branch(repository: Repository) -> str:
     if branch := repository.default_branch_name():
         return branch
     if not repository.head():
@@ -117,107 +108,49 @@ def base_of_gate(repository: Repository, environment: Mapping[str, str]) -> str:
     raise UsageError(f"can't find the default branch; {repository.how_to_get_branches()}, or {PASS_BASE}")
 
 
-def ci_variable(environment: Mapping[str, str]) -> str:
-    """Return the name of a variable which shows that CI runs this process, or "" if none does."""
-    return _first_set(environment, _CI_VARIABLES)
+def may_have_no_commits(repository: Repository, environment: Mapping[str, str]) -> bool:
+    """Return whether CI builds a branch other than the default one. A new branch has no commits of its own."""
+    from archlint.files.branch_builds import is_default_branch
+
+    build = ci.build_of(environment)
+    return bool(build.branch) and not is_default_branch(repository, build)
 
 
 def has_tracked_changes(repository: Repository) -> bool:
     return any(state != "??" for state in repository.status().values())  # "??" marks an untracked file
 
 
-def is_trusted_change(environment: Mapping[str, str], *, has_terminal: bool) -> bool:
+def is_trusted_change(repository: Repository, environment: Mapping[str, str], *, has_terminal: bool) -> bool:
     """Return whether there is evidence that the change doesn't come from a fork, or has passed a review."""
-    if not ci_variable(environment):
-        # Git sets GIT_PREFIX for all its hooks. At the root of the repository, it is empty.
-        return has_terminal or is_hook(environment) or "GIT_PREFIX" in environment
-    return (
-        _is_merge_queue(environment)
-        or _is_own_pull_request(environment)
-        or _before_push_to_default_branch(environment) is not None
-    )
+    if not ci.ci_variable(environment):
+        return has_terminal or is_hook(environment) or _is_run_by_git(environment)
+    if ci.is_merge_queue(environment) or ci.is_from_own_repository(environment):
+        return True
+    from archlint.files.branch_builds import long_lived_branch
 
-
-def _first_set(environment: Mapping[str, str], names: Iterable[str]) -> str:
-    return next((name for name in names if environment.get(name, "").lower() not in ("", "0", "false")), "")
+    return bool(long_lived_branch(repository, ci.build_of(environment)))
 
 
 def _from_ref(environment: Mapping[str, str]) -> str:
     return "" if _is_checkout(environment) else environment.get("PRE_COMMIT_FROM_REF", "")
 
 
-def _base_of_pull_request(environment: Mapping[str, str], advice: str) -> str | None:
-    """Return the base of the pull request or merge group that the pipeline runs for, or None if there is none.
+def _base_of_pull_request(environment: Mapping[str, str], advice: str) -> str:
+    """Return the base of the pull request or merge group that the pipeline runs for, or "" if there is none.
 
-    Raises UsageError with the `advice` if a merge group names no base.
+    Raises UsageError with the `advice` if the event of one names no base.
     """
-    for name in _BASE_COMMITS:
-        if commit := environment.get(name):
-            return commit
-    for name in _BASE_BRANCHES:
-        if branch := environment.get(name):
-            return f"origin/{branch.removeprefix('refs/heads/')}"
-    if environment.get("GITHUB_EVENT_NAME") != "merge_group":
-        return None
-    # In a merge queue GitHub leaves GITHUB_BASE_REF empty, so only the event has the base.
-    if commit := _event_value(environment, "merge_group.base_sha"):
-        return commit
-    raise UsageError(f"the merge group event has no base commit; {advice}")
+    target = ci.build_of(environment).target
+    event = environment.get("GITHUB_EVENT_NAME", "")
+    if not target and event.startswith(("merge_group", "pull_request")):
+        raise UsageError(f"the `{event}` event has no base; {advice}")
+    return target
 
 
 def _reject_other_checkout(repository: Repository, environment: Mapping[str, str]) -> None:
     """Raise UsageError if the job of a pull request has checked out the default branch instead."""
     if environment.get("GITHUB_EVENT_NAME") != "pull_request_target":
         return
-    head = _event_value(environment, "pull_request.head.sha")
-    if not head.isalnum() or repository.merge_base(head, "HEAD") != head:
+    head = ci.event_value(environment, "pull_request.head.sha")
+    if not head.isalnum() or not repository.is_ancestor(head, "HEAD"):
         raise UsageError("`pull_request_target` doesn't check out the pull request; use the `pull_request` event")
-
-
-def _is_merge_queue(environment: Mapping[str, str]) -> bool:
-    is_merge_train = environment.get("CI_MERGE_REQUEST_EVENT_TYPE") == "merge_train"
-    return is_merge_train or environment.get("GITHUB_EVENT_NAME") == "merge_group"
-
-
-def _is_own_pull_request(environment: Mapping[str, str]) -> bool:
-    """Return whether GitLab, Azure Pipelines or GitHub says that a pull request is from the same repository."""
-    # Not CI_PROJECT_ID, because a fork's pipeline runs in the fork.
-    if target := environment.get("CI_MERGE_REQUEST_PROJECT_ID"):
-        return environment.get("CI_MERGE_REQUEST_SOURCE_PROJECT_ID") == target
-    # Azure also says "False" in a build without a pull request.
-    if environment.get("SYSTEM_PULLREQUEST_TARGETBRANCH"):
-        return environment.get("SYSTEM_PULLREQUEST_ISFORK", "").lower() == "false"
-    source = _event_value(environment, "pull_request.head.repo.full_name")  # a deleted fork has no `repo`
-    target = _event_value(environment, "pull_request.base.repo.full_name") or environment.get("GITHUB_REPOSITORY")
-    return bool(source) and source == target
-
-
-def _before_push_to_default_branch(environment: Mapping[str, str]) -> str | None:
-    """Return the commit that the default branch had before the pipeline's push, or None for any other event."""
-    default = _default_branch_of_pipeline(environment)
-    if not default:
-        return None
-    if environment.get("CI_PIPELINE_SOURCE") == "push" and environment.get("CI_COMMIT_BRANCH") == default:
-        return environment.get("CI_COMMIT_BEFORE_SHA", "")
-    ref = _event_value(environment, "ref") or environment.get("GITHUB_REF")
-    if environment.get("GITHUB_EVENT_NAME") == "push" and ref == f"refs/heads/{default}":
-        return _event_value(environment, "before")
-    return None
-
-
-def _default_branch_of_pipeline(environment: Mapping[str, str]) -> str:
-    return environment.get("CI_DEFAULT_BRANCH") or _event_value(environment, "repository.default_branch")
-
-
-def _event_value(environment: Mapping[str, str], keys: str) -> str:
-    """Return the text at the dotted keys of GitHub's event, or "" if the event or that text is missing."""
-    import json
-
-    try:
-        with open(environment["GITHUB_EVENT_PATH"], encoding="utf-8") as stream:
-            value = json.load(stream)
-        for key in keys.split("."):
-            value = value[key]
-    except OSError, ValueError, LookupError, TypeError:
-        return ""  # each caller then has no base or no evidence, and the run says so
-    return value if isinstance(value, str) else ""

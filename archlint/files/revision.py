@@ -322,14 +322,11 @@ def only_repository_around(places: Iterable[str]) -> Repository:
 
 def _local_or_remote(checkout: Checkout, name: str) -> str:
     """Return the name, or `origin/main` for a `main` that only one remote has. A clone in CI has no local one."""
-    try:
-        checkout.resolve(name)
-    except UsageError:
-        names = checkout.repository.in_remotes(name)
-        if len(names) != 1:
-            raise
-        return names[0]
-    return name
+    # A tag with the branch's name doesn't count.
+    if checkout.repository.has(f"refs/heads/{name}"):
+        return name
+    names = checkout.repository.in_remotes(name)
+    return names[0] if len(names) == 1 else name
 
 
 def _before_push(checkout: Checkout, pushed: str) -> Revision:

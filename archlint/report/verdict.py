@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine import exit_codes
 from archlint.engine.running.subjects import CHANGE_SUBJECTS, CODE_SUBJECTS
+from archlint.files.hook import PASS_RANGE
 from archlint.phrases import as_sentence, listed, listed_names
 from archlint.plugin import ERROR, WARNING, Trait
 from archlint.records import dataclass
@@ -54,6 +55,8 @@ def verdict_of(report: Report, fail_on: str) -> Verdict:
         return Verdict("failed", remark=_FAIL_LEVELS[fail_on])
     if report.not_judged:
         return Verdict("incomplete")
+    if report.since and report.since.is_empty_hook:
+        return Verdict("incomplete", remark=f"Nothing is staged, so nothing was checked. For a branch, {PASS_RANGE}.")
     remark = _remark_without_failure(report, fail_on)
     # An unread part only concerns a change that edits it, and is then in `not_judged`.
     unread = {path for site in report.scope.own_sites.values() for path in site.unread_parts}

@@ -86,7 +86,12 @@ PLACES = {
     "GitLab fork": (lambda at, base: ci.gitlab_merge_request(base, is_fork=True), None, False),
     "GitLab merge train": (lambda at, base: ci.gitlab_merge_train(base), None, True),
     "GitLab push to the default branch": (lambda at, base: ci.gitlab_push(base), None, True),
-    "GitLab push to another branch": (lambda at, base: ci.gitlab_push("HEAD~1", "change"), "origin/main", False),
+    "GitLab push to another branch": (lambda at, base: ci.gitlab_push("HEAD~1", "change"), "origin/main", True),
+    "GitLab push to a fork": (
+        lambda at, base: ci.gitlab_push("HEAD~1", "change") | {"CI_OPEN_MERGE_REQUESTS": "upstream/web!7"},
+        "origin/main",
+        False,
+    ),
     "Azure branch": (lambda at, base: AZURE | {"SYSTEM_PULLREQUEST_ISFORK": "False"}, "origin/main", True),
     "Azure fork": (lambda at, base: AZURE | {"SYSTEM_PULLREQUEST_ISFORK": "True"}, "origin/main", False),
     "Azure without a pull request": (

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.results import Since
+from archlint.files.git import HEAD
 from archlint.records import NamedTuple, dataclass, replace
 
 if TYPE_CHECKING:
@@ -109,6 +110,7 @@ class GateResult(NamedTuple):
 def build_report(result: GateResult, revision: Revision, request: Request) -> Report:
     """Return the report of the gate, with its comparison to the base `revision`."""
     has_difference = revision.changed or revision.moved_submodules or result.report.assumptions
+    is_same = bool(revision.commit) and not has_difference
     fields = result.summary._asdict()
     since = Since(
         revision.revision,
@@ -119,7 +121,8 @@ def build_report(result: GateResult, revision: Revision, request: Request) -> Re
         other_productions=result.other_productions,
         unread_deletions=result.unread_deletions,
         switched_off=result.switched_off,
-        is_same=bool(revision.commit) and not has_difference,
+        is_same=is_same,
+        is_empty_hook=is_same and revision.head.is_hook and revision.revision == HEAD,
         fails_if_not_judged=request.fail_on_not_judged,
     )
     report = replace(result.report, since=since)

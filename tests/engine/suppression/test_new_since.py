@@ -310,9 +310,7 @@ def test_a_shallow_clone_without_a_common_commit_says_how_to_get_it(registry: Re
     clone = repository.parent / "clone"
     git("clone", "-q", "--depth=1", "--no-single-branch", repository.as_uri(), str(clone))
     os.chdir(clone)
-    with pytest.raises(
-        UsageError, match=r"`origin/main` and HEAD have no merge base in this shallow clone.*fetch-depth: 0"
-    ):
+    with pytest.raises(UsageError, match=r"merge base of `origin/main` and HEAD in this shallow clone.*fetch-depth: 0"):
         run(registry, since="origin/main")
     with pytest.raises(UsageError, match=r"unknown git revision `HEAD~1`.*fetch-depth: 0"):
         run(registry, since="HEAD~1")

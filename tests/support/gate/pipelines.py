@@ -8,7 +8,8 @@ from typing import Any
 
 NO_COMMIT = "0" * 40
 _REPOSITORY = {"full_name": "shop/web", "default_branch": "main"}
-_GITLAB = {"CI": "true", "GITLAB_CI": "true", "CI_DEFAULT_BRANCH": "main", "CI_PROJECT_ID": "42"}
+_PROJECT = {"CI_DEFAULT_BRANCH": "main", "CI_PROJECT_ID": "42", "CI_PROJECT_PATH": "shop/web"}
+_GITLAB = {"CI": "true", "GITLAB_CI": "true"} | _PROJECT
 
 
 def github(folder: Path, name: str, event: dict[str, Any], base_ref: str = "") -> dict[str, str]:
