@@ -50,7 +50,7 @@ test-long: $(VENV)/.dev ## run CI's long tests, except those that need real prog
 test-ci: ## run the quick and long tests together
 	$(MAKE) test-quick TIERS="test ci"
 
-test-real: $(VENV)/.browser ## run CI's tests that need a database, promtool, Chromium or yaml-language-server; lists any skipped
+test-real: $(VENV)/.browser ## run CI's tests that need a database, promtool, Chromium or a program from npm; lists any skipped
 	$(PYTEST) --tier test --tier ci -rsfE $(REAL) $(DURATIONS)
 
 # What .ci/run does beside `make test`.

@@ -2,6 +2,11 @@
 # It repeats the steps in gitlab-install.yml, so it also works as a copy or with `include: remote`.
 archlint-comment:
   image: python:3.15
+  # Each pipeline has this stage, and GitLab starts no pipeline for it alone. A merge request pipeline with only
+  # this job would decide the merge instead of the project's tests.
+  stage: .pre
+  inherit:
+    default: [tags, interruptible, retry] # not scripts, services or caches, which are meant for other images
   variables:
     GIT_DEPTH: "0" # full history, to compare with the base commit
   script:
@@ -42,8 +47,10 @@ archlint-comment:
       install_packages() { install_with_uv "$@" || pip install --quiet --no-compile "$@"; }
     - install_packages "${ARCHLINT_SOURCE:?set it to git+URL@COMMIT of your copy of archlint}" common-expression-language
     - base=${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA} # the first is set for merged results
-    - archlint check --isolated --exit-zero --new-since "$base" --output markdown=archlint-comment.md || code=$?
+    - archlint check --isolated --exit-zero --new-since "${base:-origin/$CI_DEFAULT_BRANCH}" --output markdown=archlint-comment.md || code=$?
     - python -P -m archlint.cli.comment archlint-comment.md
     - test -z "${code:-}" || exit "$code"
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+    # Jobs without rules run in branch pipelines, and the latest of those then decides the merge.
+    - if: $CI_COMMIT_BRANCH && $CI_COMMIT_BRANCH != $CI_DEFAULT_BRANCH && $CI_COMMIT_REF_PROTECTED != "true"

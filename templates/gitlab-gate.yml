@@ -1,10 +1,15 @@
-# Runs `archlint gate` on each merge request, and on each push to the default branch. See docs/gate.md.
+# Runs `archlint gate` in the merge request and branch pipelines of a project. See docs/gate.md.
 # Needs ARCHLINT_SOURCE, plus ARCHLINT_GITLAB_TOKEN to comment.
 include:
   - local: templates/gitlab-install.yml # under `include: project`, this is a path in that project
 
 archlint:
   image: python:3.15
+  # Each pipeline has this stage, and GitLab starts no pipeline for it alone. A merge request pipeline with only
+  # this job would decide the merge instead of the project's tests.
+  stage: .pre
+  inherit:
+    default: [tags, interruptible, retry] # not scripts, services or caches, which are meant for other images
   variables:
     GIT_DEPTH: "0" # full history, to find the base commit
   script:
@@ -19,4 +24,7 @@ archlint:
       codequality: gl-code-quality-report.json
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
-    - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+    - if: $CI_PIPELINE_SOURCE == "external_pull_request_event"
+    - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH
+    # Jobs without rules run in branch pipelines, and the latest of those then decides the merge.
+    - if: $CI_COMMIT_BRANCH && $CI_COMMIT_BRANCH != $CI_DEFAULT_BRANCH && $CI_COMMIT_REF_PROTECTED != "true"

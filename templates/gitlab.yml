@@ -2,6 +2,11 @@
 # It repeats the steps in gitlab-install.yml, so it also works as a copy or with `include: remote`.
 archlint:
   image: python:3.15
+  # Each pipeline has this stage, and GitLab starts no pipeline for it alone. A merge request pipeline with only
+  # this job would decide the merge instead of the project's tests.
+  stage: .pre
+  inherit:
+    default: [tags, interruptible, retry] # not scripts, services or caches, which are meant for other images
   variables:
     GIT_DEPTH: "0" # full history, to compare with the base commit
   script:
@@ -43,7 +48,7 @@ archlint:
     - install_packages "${ARCHLINT_SOURCE:?set it to git+URL@COMMIT of your copy of archlint}" common-expression-language
     - test "$CI_MERGE_REQUEST_SOURCE_PROJECT_ID" != "$CI_MERGE_REQUEST_PROJECT_ID" || accept=--allow-new-ignores
     - base=${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA} # the first is set for merged results
-    - archlint check --new-since "$base" --fail-on warning ${accept:-}
+    - archlint check --new-since "${base:-origin/$CI_DEFAULT_BRANCH}" --fail-on warning ${accept:-}
       --output markdown=archlint-comment.md --output gitlab=gl-code-quality-report.json
   after_script:
     - python -P -m archlint.cli.comment archlint-comment.md
@@ -53,3 +58,5 @@ archlint:
       codequality: gl-code-quality-report.json
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+    # Jobs without rules run in branch pipelines, and the latest of those then decides the merge.
+    - if: $CI_COMMIT_BRANCH && $CI_COMMIT_BRANCH != $CI_DEFAULT_BRANCH && $CI_COMMIT_REF_PROTECTED != "true"

@@ -20,6 +20,7 @@ from urllib.error import HTTPError
 from urllib.parse import quote
 from urllib.request import HTTPRedirectHandler, Request, build_opener
 
+from archlint.files.ci import open_merge_requests
 from archlint.records import dataclass
 from archlint.report.comment_heading import HEADING_START, QUIET_HEADINGS
 
@@ -63,7 +64,7 @@ def host_of(environment: Mapping[str, str]) -> CommentApi | None:
         author = re.escape(environment.get("ARCHLINT_COMMENT_AUTHOR") or "github-actions[bot]")
         job = _job_id(environment, "GITHUB_WORKFLOW", "GITHUB_JOB")
         return CommentApi(f"{base}/{pull}/comments", f"{base}/comments/", headers, "PATCH", f"{api}/user", author, job)
-    if (token := environment.get("ARCHLINT_GITLAB_TOKEN")) and (number := environment.get("CI_MERGE_REQUEST_IID")):
+    if (token := environment.get("ARCHLINT_GITLAB_TOKEN")) and (number := _merge_request_number(environment)):
         api = environment["CI_API_V4_URL"]
         # The pipeline of a fork runs in the fork, and its request belongs to the target project.
         project = quote(environment.get("CI_MERGE_REQUEST_PROJECT_ID") or environment["CI_PROJECT_ID"], safe="")
@@ -91,6 +92,17 @@ def _pull_request_number(environment: Mapping[str, str]) -> int | None:
         event = json.load(stream)
     number = _member(_member(event, "pull_request"), "number")
     return number if isinstance(number, int) else None
+
+
+def _merge_request_number(environment: Mapping[str, str]) -> str:
+    """Return the number of the pipeline's merge request, or of the only one that its branch has in this project."""
+    if number := environment.get("CI_MERGE_REQUEST_IID"):
+        return number
+    # The default branch is only compared with its last push, which is not what its merge request changes.
+    if environment.get("CI_COMMIT_BRANCH") == environment.get("CI_DEFAULT_BRANCH"):
+        return ""
+    own = [number for project, number in open_merge_requests(environment) if project == environment["CI_PROJECT_PATH"]]
+    return own[0] if len(own) == 1 else ""
 
 
 def upsert_comment(host: CommentApi, report: str, folder: str = ".") -> str:
@@ -216,12 +228,14 @@ def _read_report(path: str) -> str:
 
 
 def _cause(error: HTTPError) -> str:
-    """Return the likely cause of an HTTP error as the end of a sentence: a rate limit, or missing rights."""
+    """Return the likely cause of an HTTP error as the end of a sentence: a rate limit, a bad token or no rights."""
     is_limited = error.headers.get("Retry-After") or error.headers.get("X-RateLimit-Remaining") == "0"
     with suppress(OSError, HTTPException):  # a secondary rate limit of GitHub may be a 403 without these headers
         is_limited = is_limited or bool(re.search(rb"(?i)rate limit|abuse detection", error.read(4096)))
     if error.code == 429 or is_limited:
         return " (rate limited)"
+    if error.code == 401:
+        return "; the token is invalid or has expired"
     return "; the job needs write permission on pull requests" if error.code in ACCESS_DENIED else ""
 
 

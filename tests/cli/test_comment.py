@@ -148,6 +148,7 @@ def test_a_comment_in_the_old_wording_is_updated_in_place(host, report):
         (reply(200, "<html>maintenance</html>"), "didn't return JSON"),
         (reply(302, header="Location: /login"), "returned HTTP 302$"),
         (reply(502, "<html>"), "returned HTTP 502$"),
+        (reply(401), "the token is invalid or has expired$"),
         (reply(403), "needs write permission"),
         (reply(403, '{"message": "You have exceeded a secondary rate limit."}'), "(rate limited)"),
         (reply(403, '{"message": "You have triggered an abuse detection mechanism."}'), "(rate limited)"),

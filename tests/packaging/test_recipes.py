@@ -27,7 +27,7 @@ import yaml
 from junitparser import JUnitXml
 
 from archlint.version import VERSION
-from tests.support.gate.pipelines import github_pull_request, gitlab_merge_request
+from tests.support.gate.pipelines import github_pull_request, gitlab_merge_request, gitlab_push
 from tests.support.packaging.pre_commit import CORE_RISK
 from tests.support.packaging.recipes import (
     ACTION,
@@ -426,11 +426,14 @@ def test_the_action_rejects_another_command(change: Path, machine: Machine) -> N
     assert run_job("github with a comment", change, machine, {"command": "slo"}).exit_code == 2
 
 
-def test_the_older_template_is_the_released_recipe() -> None:
+def test_the_older_template_runs_the_released_recipe() -> None:
     template = TEMPLATES["gitlab.yml"]
-    recipe = RELEASED["released gitlab"]
-    # Projects include the template, so it must keep blocking what it did.
-    assert gitlab_job(template) == gitlab_job(recipe.replace(" --block CORE", ""))
+    recipe = RELEASED["released gitlab"].replace(" --block CORE", "")
+    # Projects include the template, so it must keep blocking what it did. It only adds a base for branch pipelines.
+    job = gitlab_job(template.replace("${base:-origin/$CI_DEFAULT_BRANCH}", "$base"))
+    released = gitlab_job(recipe)
+    assert job["rules"][:1] == released.pop("rules")
+    assert {key: job[key] for key in released} == released
     assert list(yaml.safe_load(template)) == ["archlint"]  # it includes nothing, so a copy of it works
 
 
@@ -464,6 +467,19 @@ def test_a_merge_request_accepts_a_risk_unless_it_is_from_a_fork(
     assert [result.returncode for result in results] == [code, 0], results[0].stdout
     assert said in host.notes[1]
     assert (change / job["artifacts"]["reports"]["codequality"]).exists()
+
+
+@pytest.mark.parametrize("text", [RECIPES["gitlab with a comment"], TEMPLATES["gitlab.yml"]], ids=["gate", "check"])
+def test_a_branch_pipeline_blocks_a_risk_and_comments_on_its_merge_request(
+    text: str, change: Path, host: Any, machine: Machine
+) -> None:
+    variables = gitlab_push("HEAD", "topic") | {"CI_OPEN_MERGE_REQUESTS": "shop/web!7"}
+    variables |= {"CI_API_V4_URL": f"http://127.0.0.1:{host.server_port}", "ARCHLINT_GITLAB_TOKEN": "token"}
+    job = gitlab_job(text)
+    results = [machine.run(SH, "\n".join(job[part]), change, variables) for part in ("script", "after_script")]
+    assert [result.returncode for result in results] == [1, 0], results[0].stdout
+    assert "PRM070" in host.notes[1]
+    assert ("POST", "/projects/42/merge_requests/7/notes") in host.asked
 
 
 # GitLab and Jenkins
@@ -523,7 +539,8 @@ def test_files_for_ci_services_are_valid(schema: str, tmp_path: Path) -> None:
 def test_every_block_of_the_guide_is_a_recipe_that_a_test_runs() -> None:
     run_above = {"shell", "shell by exit code", "shell that never blocks", "gitlab", "jenkins"}
     github = {"github with the action", "github by hand", "github with a configuration", "github with a comment"}
-    assert set(RECIPES) == run_above | github | {"gitlab with a comment", "weekly"}  # tests/real runs that one
+    run_in_real = {"weekly", "gitlab without other jobs"}
+    assert set(RECIPES) == run_above | github | run_in_real | {"gitlab with a comment"}
     assert GUIDE.count("\n```") == 2 * len(RECIPES)
 
 
