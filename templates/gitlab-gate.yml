@@ -27,4 +27,5 @@ archlint:
     - if: $CI_PIPELINE_SOURCE == "external_pull_request_event"
     - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH
     # Jobs without rules run in branch pipelines, and the latest of those then decides the merge.
-    - if: $CI_COMMIT_BRANCH && $CI_COMMIT_BRANCH != $CI_DEFAULT_BRANCH && $CI_COMMIT_REF_PROTECTED != "true"
+    - if: $CI_COMMIT_BRANCH && $CI_COMMIT_BRANCH != $CI_DEFAULT_BRANCH &&
+        ($CI_COMMIT_REF_PROTECTED != "true" || $CI_OPEN_MERGE_REQUESTS)

@@ -59,4 +59,5 @@ archlint:
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
     # Jobs without rules run in branch pipelines, and the latest of those then decides the merge.
-    - if: $CI_COMMIT_BRANCH && $CI_COMMIT_BRANCH != $CI_DEFAULT_BRANCH && $CI_COMMIT_REF_PROTECTED != "true"
+    - if: $CI_COMMIT_BRANCH && $CI_COMMIT_BRANCH != $CI_DEFAULT_BRANCH &&
+        ($CI_COMMIT_REF_PROTECTED != "true" || $CI_OPEN_MERGE_REQUESTS)

@@ -7,12 +7,14 @@ import re
 from archlint.files.ci import Build
 from archlint.files.git import HEAD, Repository
 
+_FIRST_PARENT = f"{HEAD}~1"
 _RELEASE_LINE = re.compile(
-    r"main|master|trunk|develop|development|next|stable|(releases?|support|maintenance|stable)([-/].{1,99})?"
-    r"|v?\d{1,4}(\.\d{1,4}){0,2}(\.x|-stable)?"
+    r"main|master|trunk|develop|development|next|stable|release"
+    r"|(releases?|support|maintenance|stable)[-/]v?\d[\w.-]{0,40}"
+    r"|v?\d{1,4}(\.(\d{1,4}|x)){1,2}|[\d.-]{1,12}-stable"
 )
 """Branches that others start from, and are merged into."""
-_DEPLOYED_BRANCH = re.compile(r"((env|deploy)/)?(dev|test|qa|uat|stage|staging|preprod|prod|production|live)")
+_DEPLOYED_BRANCH = re.compile(r"((env|deploy)/)?(dev|qa|uat|stage|staging|preprod|prod|production)")
 """Branches that an environment follows. Teams also push unmerged work to them, to try it out."""
 
 
@@ -46,15 +48,24 @@ def commit_before_build(repository: Repository, build: Build) -> str:
     if not long_lived_branch(repository, build):
         return ""
     head = repository.head()
-    previous = next((commit for commit in build.previous if commit != head), f"{HEAD}~1")
-    # A new branch has only zeros. After a forced push, the default branch is the base of any other.
-    if not previous.strip("0"):
-        return ""
-    return previous if is_default_branch(repository, build) or repository.is_ancestor(previous, HEAD) else ""
+    previous = next((commit for commit in build.previous if commit != head), "")
+    if previous and not previous.strip("0"):
+        return ""  # a new branch
+    if is_default_branch(repository, build):
+        return previous or _FIRST_PARENT
+    # Any other branch may be new or rewritten. Then all its commits count, as for a branch that will be merged.
+    if previous:
+        return previous if repository.is_ancestor(previous, HEAD) else ""
+    return _FIRST_PARENT if len(repository.recorded_parents(HEAD)) > 1 else ""
 
 
-def parent_branch(repository: Repository, build: Build, default: str) -> str:
-    """Return the release line, such as `origin/develop`, that the build's branch starts from, or else `default`."""
+def base_of_branch(repository: Repository, build: Build, default: str) -> str:
+    """Return the branch that the build's branch starts from, or `default` if the build names none."""
     own = _branch_of(repository, build)
+    return parent_branch(repository, default, own) if own else default
+
+
+def parent_branch(repository: Repository, default: str, own: str = "") -> str:
+    """Return the release line other than `own` that HEAD starts from, such as `origin/develop`, or else `default`."""
     lines = [f"origin/{name}" for name in repository.remote_branches() if name != own and _RELEASE_LINE.fullmatch(name)]
-    return (repository.branch_forked_from(lines, default) if own and lines else None) or default
+    return repository.branch_forked_from(lines, default) or default

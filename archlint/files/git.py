@@ -26,7 +26,8 @@ _WRONG_USAGE = 129
 _BRANCHES, _REMOTES = "refs/heads/", "refs/remotes/"
 _REF_NAME = re.compile(r"(?:[^~^:@]|@(?!\{)){1,1000}")
 """The start of a revision such as `main~2` or `main@{1}`."""
-_IS_UNAMBIGUOUS = re.compile(r"HEAD|refs/.{1,1000}|[0-9a-f]{40,64}")
+_IS_UNAMBIGUOUS = re.compile(r"HEAD|[0-9a-f]{40,64}")
+_NO_COMMIT = "0" * 40
 _FILE_HEADER = re.compile(rb"([0-9a-f]+) blob ([0-9]+)")
 
 HEAD = "HEAD"
@@ -92,7 +93,7 @@ class Repository:
 
         Only the first parents of a branch count, because it may have merged an earlier state of HEAD.
         """
-        if not self.has(default):
+        if not branches or not self.has(default):
             return None
         refs = [_REMOTES + branch for branch in branches]
         outside_default = ("--not", self._full_name(default), "--")
@@ -164,12 +165,15 @@ class Repository:
         name = _REF_NAME.match(revision)
         if not name or _IS_UNAMBIGUOUS.fullmatch(name[0]):
             return revision
-        # If `origin` hasn't been fetched, no tag or local branch may stand in for its branch.
-        if revision.startswith("origin/"):
-            return _REMOTES + revision
-        refs = [prefix + name[0] for prefix in ((_REMOTES, _BRANCHES) if "/" in name[0] else (_BRANCHES,))]
+        prefixes = ("", _REMOTES, _BRANCHES) if "/" in name[0] else (_BRANCHES,)
+        refs = [ref for prefix in prefixes if (ref := prefix + name[0]).startswith("refs/")]
+        # Nothing may stand in for a branch that hasn't been fetched.
+        is_remote = revision.startswith(("origin/", _REMOTES))
         existing = os.fsdecode(self._git_output("for-each-ref", "--format=%(refname)", *refs)).split()
-        return next((ref + revision[name.end() :] for ref in refs if ref in existing), revision)
+        found = next((ref for ref in refs if ref in existing and (ref.startswith(_REMOTES) or not is_remote)), None)
+        if found is None:
+            return _NO_COMMIT if is_remote else revision
+        return found + revision[name.end() :]
 
     def has_staged_changes(self) -> bool:
         return self._git("diff-index", "--cached", "--quiet", HEAD, "--").returncode != 0

@@ -58,7 +58,7 @@ def _is_run_by_git(environment: Mapping[str, str]) -> bool:
 def base_of_hook(repository: Repository, environment: Mapping[str, str]) -> str:
     """Return the revision to compare with under pre-commit.
 
-    That is `--from-ref`, the pull request's base, the default branch if `pre-commit run` has nothing staged, or HEAD.
+    That is `--from-ref`, the pull request's base, the branch's base if `pre-commit run` has nothing staged, or HEAD.
     Raises UsageError in a pipeline that would always compare a commit with itself.
     """
     if from_ref := _from_ref(environment):
@@ -72,9 +72,18 @@ def base_of_hook(repository: Repository, environment: Mapping[str, str]) -> str:
         )
     if _is_run_by_git(environment) or _is_checkout(environment) or repository.has_staged_changes():
         return "HEAD"
-    # pre-commit.ci sets no variable, so it looks like this too.
+    return _base_of_own_commits(repository) or "HEAD"  # pre-commit.ci sets no variable, so it gets here too
+
+
+def _base_of_own_commits(repository: Repository) -> str:
+    """Return the branch that HEAD starts from, or "" if there is none or HEAD adds no commit to it."""
+    from archlint.files.branch_builds import parent_branch
+
     default = repository.default_branch_name()
-    return default if default and repository.merge_base(default, "HEAD") not in ("", repository.head()) else "HEAD"
+    if default is None:
+        return ""
+    base = parent_branch(repository, default)
+    return "" if repository.merge_base(base, "HEAD") in ("", repository.head()) else base
 
 
 def base_of_gate(repository: Repository, environment: Mapping[str, str]) -> str:
@@ -89,7 +98,7 @@ def base_of_gate(repository: Repository, environment: Mapping[str, str]) -> str:
     if base := _base_of_pull_request(environment, PASS_BASE):
         _reject_other_checkout(repository, environment)
         return "HEAD" if is_hook(environment) else base
-    from archlint.files.branch_builds import commit_before_build, parent_branch
+    from archlint.files.branch_builds import base_of_branch, commit_before_build
 
     build = ci.build_of(environment)
     if before := commit_before_build(repository, build):
@@ -97,7 +106,7 @@ def base_of_gate(repository: Repository, environment: Mapping[str, str]) -> str:
     if is_hook(environment) and has_tracked_changes(repository):
         return "HEAD"  # a job that makes a commit
     default = f"origin/{build.default_branch}" if build.default_branch else _default_branch(repository)
-    return parent_branch(repository, build, default)
+    return base_of_branch(repository, build, default)
 
 
 def _default_branch(repository: Repository) -> str:

@@ -129,13 +129,19 @@ def test_a_push_to_a_long_lived_branch_is_checked_as_a_whole(system, name, archl
     assert blocked(archlint) == SINGLE
 
 
-@pytest.mark.parametrize("system", WITH_PREVIOUS)
-def test_a_second_push_does_not_clear_a_branch_that_will_be_merged(system, archlint, build, tmp_path):
+@pytest.mark.parametrize(
+    ("system", "name"),
+    [
+        *((system, "topic") for system in WITH_PREVIOUS),
+        *(("GitLab", name) for name in ("release-notes", "1234", "test")),
+    ],
+)
+def test_a_second_push_does_not_clear_a_branch_that_will_be_merged(system, name, archlint, build, tmp_path):
     replicas(3)
-    branch("topic")
+    branch(name)
     replicas(1)
     commit({"README.md": "Shop\n"})
-    build(WITH_PREVIOUS[system](tmp_path, "topic", commit_id("HEAD~1")))
+    build(WITH_PREVIOUS[system](tmp_path, name, commit_id("HEAD~1")))
     assert blocked(archlint) == SINGLE
 
 
@@ -179,6 +185,26 @@ def test_a_new_or_rewritten_branch_is_compared_with_the_default_one(before, arch
     assert blocked(archlint) == SINGLE
 
 
+@pytest.mark.parametrize("system", WITHOUT_PREVIOUS)
+def test_without_a_previous_commit_another_branch_may_be_new_unless_it_ends_in_a_merge(system, archlint, build):
+    replicas(3)
+    branch("release/2")
+    replicas(1)
+    commit({"README.md": "Shop\n"})
+    build(WITHOUT_PREVIOUS[system]("release/2"))
+    assert blocked(archlint) == SINGLE
+    git("merge", "--no-ff", "--no-edit", commit_on_top())
+    assert blocked(archlint) == []
+
+
+def commit_on_top() -> str:
+    """Return a harmless commit after HEAD, which stays where it is."""
+    commit({"notes.md": "Harmless\n"})
+    newer = commit_id()
+    git("reset", "--hard", "HEAD~1")
+    return newer
+
+
 @pytest.mark.parametrize("name", ["topic", "release/2.1"])
 def test_a_branch_without_commits_passes_unless_its_base_is_given(name, archlint, build):
     replicas(1)
@@ -204,6 +230,17 @@ def test_a_branch_is_compared_with_the_release_line_that_it_starts_from(archlint
     build(ci.gitlab_push(ci.NO_COMMIT, "topic"))
     code, report = gate_report(archlint)
     assert (code, report["since"]["revision"]) == (1, "origin/develop")
+
+
+def test_a_hook_with_nothing_staged_does_not_blame_a_branch_for_its_release_line(archlint, build):
+    replicas(3)
+    branch("develop")
+    replicas(1)
+    branch("topic")
+    commit({"README.md": "Shop\n"})
+    build({"PRE_COMMIT": "1"})
+    code, report = gate_report(archlint)
+    assert (code, report["since"]["revision"]) == (0, "origin/develop")
 
 
 @pytest.mark.parametrize(("name", "merge"), [("develop", "--no-ff"), ("staging", "--ff-only")])
@@ -246,6 +283,7 @@ def test_a_tag_does_not_stand_in_for_a_branch_that_is_only_on_the_remote(argumen
     git("tag", name, "HEAD~1")
     assert blocked(archlint, *arguments) == SINGLE
     git("update-ref", "-d", "refs/remotes/origin/main")
+    git("tag", "refs/remotes/origin/main", "HEAD~1")
     assert archlint("gate").code == 2
 
 

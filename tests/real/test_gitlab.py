@@ -108,10 +108,11 @@ def test_the_job_needs_no_stage_and_inherits_only_the_runner(setup, evaluate):
     [
         (PUSH | ON_MAIN, True),
         (PUSH | {"CI_PIPELINE_SOURCE": "web"}, True),  # it becomes the merge request's latest pipeline
+        (ON_MAIN | {"CI_PIPELINE_SOURCE": "web", "CI_COMMIT_BRANCH": "next", "CI_OPEN_MERGE_REQUESTS": "a!7"}, True),
         (PUSH | ON_MAIN | {"CI_PIPELINE_SOURCE": "schedule"}, False),
         (PUSH | {"CI_COMMIT_BRANCH": "", "CI_COMMIT_TAG": "v1"}, False),
     ],
-    ids=["default branch", "manual run", "schedule", "tag"],
+    ids=["default branch", "manual run", "manual run of a protected source", "schedule", "tag"],
 )
 def test_the_gate_runs_where_there_is_a_change(variables, has_gate, evaluate):
     assert ("archlint" in pipeline(evaluate, GATE + WITHOUT_RULES, variables)) == has_gate
