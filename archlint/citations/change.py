@@ -13,6 +13,7 @@ from archlint.citations.claims import claims_of
 from archlint.citations.described import DescribedCode
 from archlint.citations.following import FollowedSpan, Follower
 from archlint.citations.history import Commits
+from archlint.citations.job_edits import overridden_limits, unknown_options
 from archlint.citations.locating import Locator, LostReason, Timeline
 from archlint.citations.migrations import added_drops, dropped_constraints
 from archlint.citations.missing import is_missing
@@ -110,6 +111,8 @@ class CodeChange:
         references = References(value, base, edited, (self.after, self._folders_after), follower)
         if related := self._related_sources(value, base):
             edits = self._verified_edits(value, base, related, by_text, references)
+            if all(edit.still_holds for edit in edits):
+                edits = overridden_limits(value, base, related, self.after, follower) or edits
         else:
             edits = by_text() or references.doubts()
         return [*dropped_constraints(value, base, self._drops), *edits]
@@ -287,6 +290,7 @@ class CodeChange:
         paths = [path for path in self.changed if language_of(path) in languages and code.is_served(path)]
         # Work that moves here from another manifest's code isn't new either.
         works = added_work([(self.before(path), self.after(path)) for path in paths])
+        works += unknown_options(paths, self.before, self.after)
         return [work for work in works if code.owns(work.file.path)]
 
     def code_cited_by(self, manifest: Source) -> DescribedCode:

@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Collection, Hashable, Mapping, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
 
 from archlint.citations.pairing import unpaired
 from archlint.citations.snapshots import Snapshot
+from archlint.citations.source_files import lines_gained
 from archlint.citations.spans import CodeSpan, extent_of, span_of
 from archlint.files.log import debug
 from archlint.knowledge.languages import is_source_code
-from archlint.records import NamedTuple
+from archlint.records import NamedTuple, replace
 from archlint.source_code.retries.application import ApplicationCode
 from archlint.source_code.retries.detector import RetriedWrite, RetriedWrites, retried_writes
 
@@ -31,32 +32,60 @@ def added_retried_writes(
     """
 
     def search(paths: Sequence[str], files: Snapshot, focus: Collection[str] | None) -> RetriedWrites:
-        return retried_writes(ApplicationCode(language, paths, lambda path: files(path).text), focus)
+        code = ApplicationCode(language, paths, lambda path: files(path).text)
+        return retried_writes(code, focus, reads_options=True)
 
     heads = {paths: search(paths, after, focus) for paths, focus in focuses.items()}
-    for path, line in (place for head in heads.values() for place in head.unfollowed):
+    for path, line in (place for head in heads.values() for place in (*head.unfollowed, *head.unread)):
         debug("retries in %s:%d can't be followed", path, line + 1)
-    if not any(map(_writes_in, heads.values())):
+    if not any(map(_at_stake_in, heads.values())):
         return []
     added: list[LocatedWrite] = []
     removed: list[LocatedWrite] = []
+    with_options: list[LocatedWrite] = []
     # Code may move between applications, so the writes of all are paired together.
     for paths, head in heads.items():
         focus = focuses[paths]
         if focus is not None:
             # The same retry may have taken another route before, or been in a file that no longer has it.
             edited = {path for path in paths if is_source_code(path) and before(path).content != after(path).content}
-            head = head if _writes_in(head) else search(paths, after, edited)
-            focus = edited.union(*(write.files for write in _writes_in(head)))
+            head = head if _at_stake_in(head) else search(paths, after, edited)
+            focus = edited.union(*(write.files for write in _at_stake_in(head)))
         base = search(paths, before, focus)
         # Repairing a syntax error adds no risk.
         unknown = {path for path, _ in base.unfollowed} - {path for path, _ in head.unfollowed}
         added += (_located(write, after) for write in _writes_in(head) if unknown.isdisjoint(write.files))
         removed += (_located(write, before) for write in _writes_in(base))
+        with_options += (_located(write, after) for write in _with_new_options(head, base, before, after))
     keys = _keys(before, after)
     doubtful = (located for located in unpaired(added, removed, keys) if located.write.doubt)
     # A doubt that becomes certain is a new risk.
-    return [*unpaired(_certain(added), _certain(removed), keys), *doubtful]
+    return [*unpaired(_certain(added), _certain(removed), keys), *doubtful, *with_options]
+
+
+def _with_new_options(
+    head: RetriedWrites, base: RetriedWrites, before: Snapshot, after: Snapshot
+) -> Iterator[RetriedWrite]:
+    """Yield each write whose job gains or changes an unknown option. That option is where it may be retried."""
+    units = {write.unit for write in head.in_jobs}
+    for write in head.in_jobs:
+        is_existing = any(old.unit == write.unit for old in base.in_jobs)
+        # A job that is gone may have been renamed.
+        predecessors = (old for old in base.in_jobs if old.unit == write.unit or not (is_existing or old.unit in units))
+        spellings = {option.spelling for old in predecessors for option in old.options}
+        for option in write.options:
+            if option.spelling not in spellings and (is_existing or _is_added(option.place, before, after)):
+                yield replace(write, retried_at=option.place)
+                break
+
+
+def _is_added(place: tuple[str, int], before: Snapshot, after: Snapshot) -> bool:
+    path, line = place
+    return line in lines_gained(after(path), before(path))
+
+
+def _at_stake_in(found: RetriedWrites) -> tuple[RetriedWrite, ...]:
+    return *_writes_in(found), *(write for write in found.in_jobs if write.options)
 
 
 def _writes_in(found: RetriedWrites) -> tuple[RetriedWrite, ...]:

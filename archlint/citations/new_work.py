@@ -28,13 +28,14 @@ _JSON = "json"
 
 
 class WorkKind(StrEnum):
-    """The kinds of `work_in_code.tsv`."""
+    """The kinds of `work_in_code.tsv`, and a job's unknown option."""
 
     JOB = "job"
     SCHEDULE = "schedule"
     RETRY = "retry"
     WRITE = "write"
     PAYMENT = "payment"
+    OPTION = "option"
 
 
 class WorkInCode(NamedTuple):

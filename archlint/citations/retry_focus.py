@@ -18,6 +18,20 @@ from archlint.source_code.vocabulary import has_word
 _MAX_LINES = 50
 """Finding the function around a line takes a search, and a helper's file has few such lines."""
 _IMPORT = re.compile(r"(?:from|import|use|using) ")
+_ENQUEUE = re.compile(
+    r"\.(?:apply_async|signature|(?:send|message)_with_options)\(|\.si?\(.{0,200}\)\.set\("  # Python
+    r"|(?:Job|Worker)\s{0,80}+\.set\(|[)\s]\.perform_(?:async|in|at|later|bulk)\b|Sidekiq::Client"  # Ruby
+    r"|::dispatch(?:If|Unless)?\(|\bdispatch\(\(?new "  # PHP
+    r"|[qQ]ueue\w{0,40}+\s{0,80}+\.add(?:Bulk)?\(|new Queue\b|BullModule\."  # JavaScript
+    r"|\.(?:NewTask|Enqueue|EnqueueContext)\("  # Go
+)
+_OPTIONS = re.compile(r"(?i)opt(?:ion)?s")
+_JOB_PARENT = re.compile(
+    r"ShouldQueue|ApplicationJob|ActiveJob::Base|Sidekiq::|WorkerHost|(?:Task|GenericActor)\):|\btrait |included do"
+)
+_CLASS = re.compile(r"\b(?:class|module|trait) (?:\w++::){0,9}(\w++)")
+_INHERITS = r"(?:\b(?:extends|use|include|prepend) | < |\bbase ?= ?|\bclass \w++\()[\w:., ]{0,200}"
+_JOB_METHOD = re.compile(r"\b(?:def|function|async) (?:perform|handle|run|process)\b")
 
 Edit = tuple[CodeFile, CodeFile]
 
@@ -34,9 +48,36 @@ def retry_focus(edits: Sequence[Edit], paths: Sequence[str], after: Snapshot) ->
     focus: set[str] = set()
     for old, new in edits:
         files = _files_on_routes(old, new, neighbours, after) if new.language.is_source else set()
+        files |= _heirs_near_writes(old, new, paths, neighbours, after)
         if files and _code_of(old) != _code_of(new):
             focus |= files
     return focus
+
+
+def _heirs_near_writes(
+    old: CodeFile, new: CodeFile, paths: Sequence[str], neighbours: FileNeighbours, after: Snapshot
+) -> set[str]:
+    """Return the files of the jobs that may write, and inherit options from an edited class or mixin."""
+    if old.problem or not (_may_edit_options(old, new) or _may_edit_options(new, old)):
+        return set()
+    heirs: set[str] = set()
+    parents = [new]
+    for parent in parents:
+        for name in set(_CLASS.findall(parent.text)):
+            inherits = re.compile(rf"{_INHERITS}\b{name}\b")
+            for file in map(after, filter(is_source_code, paths)):
+                if file.path not in heirs and name in file.text and inherits.search(file.text):
+                    heirs.add(file.path)
+                    parents.append(file)
+    return set(filter(neighbours.writes_near, heirs))
+
+
+def _may_edit_options(file: CodeFile, other: CodeFile) -> bool:
+    """Return whether a file may be a job's parent, and has lines of its own outside the method that runs the job."""
+    if not file.language.is_source or not _JOB_PARENT.search(file.text):
+        return False
+    edited = _lines_only_in(file, other)[:_MAX_LINES]
+    return any(not _JOB_METHOD.search(_text_of(file, file.parents(line))) for line in edited)
 
 
 def _files_on_routes(old: CodeFile, new: CodeFile, neighbours: FileNeighbours, after: Snapshot) -> set[str]:
@@ -88,7 +129,21 @@ def _acts_from_afar(file: CodeFile, other: CodeFile) -> bool:
     code = _text_of(file, edited)
     if has_sign("retry setting", code) or has_word("retry setting", code) or has_sign("certain key", code):
         return True
-    return file.language.is_source and (_edits_wrapper(file, edited) or _edits_key_helper(file, edited))
+    if not file.language.is_source:
+        return False
+    return _edits_wrapper(file, edited) or _edits_key_helper(file, edited) or _edits_enqueue(file, edited)
+
+
+def _edits_enqueue(file: CodeFile, edited: Sequence[int]) -> bool:
+    """Return whether an edit may be of the options with which its file enqueues a job."""
+    if not edited or not _ENQUEUE.search(file.text):
+        return False
+    for line in edited[:_MAX_LINES]:
+        # A call may start on a line around this one, and its chain may go on below.
+        statement = _text_of(file, [*file.parents(line), *file.block(line)])
+        if _ENQUEUE.search(statement) or _OPTIONS.search(statement):
+            return True
+    return False
 
 
 def _edits_wrapper(file: CodeFile, edited: Sequence[int]) -> bool:

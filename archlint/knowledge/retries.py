@@ -13,7 +13,8 @@ from archlint.records import dataclass
 _PROVIDER_LISTS = ("key_in_params", "own_methods", "repeatable", "lookups", "balances", "full_amounts")
 _LIBRARY_LISTS = (
     "used", "marks", "methods", "errors", "excluded", "results", "attempts", "retries", "again", "stops", "counters",
-    "vetoes", "enabled_by", "ends", "delays", "enqueues", "enqueues_with", "unlimited",
+    "vetoes", "enabled_by", "ends", "delays", "enqueues", "enqueues_with", "unlimited", "languages", "deadlines",
+    "caps", "queues", "evaluated", "harmless",
 )  # fmt: skip
 
 
@@ -78,17 +79,25 @@ class KnownError:
 class RetryLibrary:
     """A job queue, or a wrapper that retries a function. An option is an argument's name or position, or a call.
 
+    A job's option that none of these lists has is unknown.
+
     used        texts, one of which is in a file that uses the wrapper
+    languages   the grammars of a job queue
     marks       its decorators, functions or base classes
     methods     the methods that run a job class
     by_default  whether a job is retried without any setting. `default_retries` is how often, unless the catalogue says
     errors      options that select the retried errors. `excluded` rule errors out, and `results` select responses
     attempts    options that count all attempts. `retries` count those after the first
+    deadlines   options that retry until a time, whatever the count. `caps` end the retries early, and add none
     unlimited   values of those options that mean no limit
     again       calls that run the job again
     stops       errors that end the retries. `ends` are the calls that do
     delays      options with the time before a retry
     enqueues    methods that enqueue a job. `enqueues_with` take options that override the job's own
+    queues      options with the job's queue
+    holders     calls and keys that take a job's options, each with the position of the first
+    evaluated   other options that the library's module in `source_code/retries/jobs/` reads
+    harmless    options, parent classes and hooks that cause no retry. `holder.name` is only so in that holder
     counters    names of the attempt number
     vetoes      settings that archlint can't evaluate, so it doesn't block
     enabled_by  texts, one of which must be in code that has the text `application`. A library leaves that to its users
@@ -118,6 +127,18 @@ class RetryLibrary:
     delays: tuple[str, ...]
     enqueues: tuple[str, ...]
     enqueues_with: tuple[str, ...]
+    languages: tuple[str, ...]
+    deadlines: tuple[str, ...]
+    caps: tuple[str, ...]
+    queues: tuple[str, ...]
+    holders: Mapping[str, int]
+    evaluated: tuple[str, ...]
+    harmless: tuple[str, ...]
+
+    @property
+    def limits(self) -> tuple[str, ...]:
+        """Return the options that decide how often a job runs."""
+        return *self.attempts, *self.retries, *self.deadlines, *self.caps
 
 
 @dataclass(frozen=True, slots=True)
@@ -182,11 +203,13 @@ def _build_error(record: Record) -> KnownError:
 
 
 def _build_library(record: Record) -> RetryLibrary:
+    holders = record.optional_record("holders")
     library = RetryLibrary(
         id=record.text("id"),
         name=record.text("name"),
         application=record.optional_text("application"),
         by_default=record.flag("by_default"),
+        holders={name: int(holders.number(name)) for name in holders.names()} if holders else {},
         default_retries=record.optional_number("default_retries"),
         source=record.text("source"),
         **{name: record.texts(name) for name in _LIBRARY_LISTS},

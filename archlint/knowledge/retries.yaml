@@ -1,5 +1,6 @@
 # What source_code/retries/ knows about payment SDKs, errors and retry libraries. retries.py describes each key.
 # Methods and arguments are compared in lower case and without punctuation, so one spelling covers all languages.
+# But a job's option is only known in the exact spelling that is listed.
 
 providers:
   # Without a key, the SDK generates one for each call. That only covers its own retries.
@@ -120,6 +121,7 @@ jobs:
   # `autoretry_for` catches `Reject` like any other error. The `retry` of `apply_async` only repeats the publishing.
   - id: celery
     name: Celery
+    languages: [python]
     marks: [task, shared_task, periodic_task, Task]
     methods: [run]
     errors: [autoretry_for]
@@ -131,9 +133,17 @@ jobs:
     stops: [Ignore]
     delays: [countdown, default_retry_delay]
     counters: [request.retries]
-    source: celery 5.7, app/autoretry.py, app/base.py, worker/request.py
+    enqueues: [delay, s, si]
+    holders: {task: 0, shared_task: 0, periodic_task: 0, retry_kwargs: 0, apply_async: 2, signature: 2, set: 0, options: 0}
+    evaluated: [acks_late, reject_on_worker_lost, base]
+    harmless: [name, bind, queue, priority, routing_key, exchange, rate_limit, time_limit, soft_time_limit, expires, ignore_result, trail,
+      store_errors_even_if_ignored, track_started, send_events, serializer, compression, backend, typing, throws, abstract, shared, lazy, pydantic,
+      retry_backoff, retry_backoff_max, retry_jitter, run_every, args, kwargs, eta, task_id, shadow, headers, link, link_error, immutable,
+      apply_async.retry, retry_policy, get, forget, on_success, on_retry, atomic, staticmethod, ABC]
+    source: celery 5.7, app/autoretry.py, app/base.py, app/task.py, worker/request.py
   - id: dramatiq
     name: Dramatiq
+    languages: [python]
     marks: [actor, GenericActor]
     methods: [perform]
     by_default: true
@@ -145,9 +155,13 @@ jobs:
     enqueues: [send, message]
     enqueues_with: [send_with_options, message_with_options]
     counters: [options.retries]
-    source: dramatiq 2.2.1, middleware/retries.py
+    holders: {actor: 0, send_with_options: 0, message_with_options: 0}
+    harmless: [actor_name, queue_name, priority, broker, min_backoff, time_limit, max_age, notify_shutdown, store_results, result_ttl, on_success,
+      on_failure, on_retry_exhausted, pipe_ignore, args, kwargs, delay, abstract, get_result, atomic]
+    source: dramatiq 2.2.1, actor.py, middleware/
   - id: sidekiq
     name: Sidekiq
+    languages: [ruby]
     marks: ["Sidekiq::Job", "Sidekiq::Worker"]
     methods: [perform]
     by_default: true
@@ -155,9 +169,15 @@ jobs:
     vetoes: [":kill", ":discard"]  # results of `sidekiq_retry_in`
     enqueues: [perform_async, perform_in, perform_at, perform_bulk]
     enqueues_with: [set, push, push_bulk]
-    source: sidekiq/sidekiq, lib/sidekiq/job_retry.rb, job_util.rb
+    holders: &ruby_holders {sidekiq_options: 0, set: 0, push: 0, push_bulk: 0, included: 0}
+    evaluated: [sidekiq_retry_in]
+    harmless: &ruby_harmless [queue, queue_as, priority, queue_with_priority, tags, backtrace, dead, pool, log_level, retry_queue, wait, wait_until,
+      at, jitter, report, class, args, sidekiq_retries_exhausted, after_discard, log_arguments, enqueue_after_transaction_commit, private, protected,
+      public, private_constant, attr_reader, attr_writer, attr_accessor, delegate, "ActiveSupport::Concern"]
+    source: sidekiq/sidekiq, lib/sidekiq/job_retry.rb, job_util.rb, job.rb
   - id: active-job
     name: Active Job
+    languages: [ruby]
     marks: ["ActiveJob::Base", ApplicationJob]
     methods: [perform]
     errors: [retry_on]
@@ -168,10 +188,14 @@ jobs:
     default_retries: 4
     unlimited: [unlimited]
     counters: [executions]
-    source: rails/rails, activejob/lib/active_job/exceptions.rb
+    enqueues: [perform_later]
+    holders: *ruby_holders
+    harmless: *ruby_harmless
+    source: rails/rails, activejob/lib/active_job/exceptions.rb, enqueuing.rb
   # A stalled job also runs again, but that takes a lost worker.
   - id: bullmq-jobs
     name: BullMQ
+    languages: [javascript, typescript]
     marks: [Worker, WorkerHost]
     methods: [process]
     attempts: [attempts]
@@ -179,25 +203,45 @@ jobs:
     stops: [UnrecoverableError]
     ends: [discard]  # until version 6
     counters: [attemptsMade, attemptsStarted]
-    source: bullmq 5.81 and 6.9, classes/job.js, queue.js
+    caps: [maxStartedAttempts]  # of the worker
+    holders: {Worker: 2, Processor: 1, Queue: 1, registerQueue: 0, forRoot: 0, defaultJobOptions: 0, add: 2, addBulk: 0, opts: 0}
+    harmless: [name, data, connection, prefix, priority, delay, backoff, lifo, jobId, timestamp, deduplication, parent, removeOnComplete, removeOnFail,
+      keepLogs, stackTraceLimit, sizeLimit, failParentOnFailure, continueParentOnFailure, ignoreDependencyOnFailure, removeDependencyOnFailure,
+      concurrency, limiter, autorun, drainDelay, metrics, telemetry, streams, skipVersionCheck, useWorkerThreads, Injectable]
+    source: bullmq 5.81 and 6.9, classes/job.js, queue.js, worker.js, interfaces/
   - id: laravel
     name: Laravel
+    languages: [php]
     marks: [ShouldQueue, ShouldQueueAfterCommit]
     methods: [handle, __invoke]
-    attempts: [tries]
+    attempts: [tries, Tries]
+    deadlines: [retryUntil, RetryFor]
+    caps: [maxExceptions, MaxExceptions]
+    excluded: [dontRetry]  # of the application's exception handler
+    queues: [queue, Queue]
     unlimited: ["0"]
     again: [release]
     ends: [fail, delete]
-    delays: [backoff]
+    delays: [backoff, Backoff]
     vetoes: [FailOnException, ThrottlesExceptions, "->tries = "]
     counters: [self.attempts, job.attempts]
-    source: laravel/framework, src/Illuminate/Queue/Worker.php, InteractsWithQueue.php, Middleware/FailOnException.php, Console/WorkCommand.php
+    enqueues: [dispatch, dispatchIf, dispatchUnless]
+    harmless: [onQueue, connection, Connection, onConnection, delay, Delay, withoutDelay, afterCommit, beforeCommit, afterResponse, onGroup, messageGroup,
+      timeout, Timeout, failOnTimeout, FailOnTimeout, deleteWhenMissingModels, DeleteWhenMissingModels, WithoutRelations, DebounceFor, uniqueId, uniqueFor,
+      UniqueFor, uniqueVia, CountCrashesAsExceptions, tags, displayName, failed, chain, Dispatchable, InteractsWithQueue, Queueable, SerializesModels,
+      Batchable, ShouldBeUnique, ShouldBeUniqueUntilProcessing, ShouldBeEncrypted, Override]
+    source: laravel/framework 13.50, src/Illuminate/Queue/Queue.php, Worker.php, InteractsWithQueue.php, Attributes/, Middleware/FailOnException.php,
+      Console/WorkCommand.php; Bus/Dispatcher.php, Queueable.php; Foundation/Exceptions/Handler.php
   - id: asynq
     name: Asynq
+    languages: [go]
     marks: ["*asynq.Task"]
     by_default: true
     stops: [SkipRetry, RevokeTask]
     counters: [GetRetryCount]
+    retries: [MaxRetry]
+    holders: {NewTask: 2, Enqueue: 1, EnqueueContext: 2, BatchEnqueueContext: 2}
+    harmless: [Queue, TaskID, Timeout, Deadline, Unique, ProcessAt, ProcessIn, Retention, Group, Header]
     source: hibiken/asynq, client.go, processor.go
 
 wrappers:

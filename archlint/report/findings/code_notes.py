@@ -18,6 +18,7 @@ _NEW_WORK = {
     "job": "a new job ({place}). If it writes anywhere, describe it",
     "schedule": "a new schedule ({place}). Describe its job",
     "retry": "a new retry ({place}). Declare its attempts",
+    "option": "a job option that archlint doesn't know ({place}). Declare any attempts that it adds",
     "write": "a new write to another service ({place}). Describe the call",
     "payment": "a new payment ({place}). Describe the call and its idempotency key",
 }
@@ -27,6 +28,8 @@ _DOUBTS = {
     "Send a stable idempotency key. If a second attempt skips the write,",
     "retry-option": "a retry may repeat the write at {place}, and archlint can't evaluate its job's retry option. "
     "Send a stable idempotency key. If the job runs only once,",
+    "job-option": "archlint doesn't know the job option at {place}, and that job writes without a stable "
+    "idempotency key. Send one. If the option causes no retries,",
     "effect": "the write at {place} is retried without a stable idempotency key. "
     "Send one. If repeating the write changes nothing,",
 }

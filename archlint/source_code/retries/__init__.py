@@ -8,6 +8,7 @@ change, so a guard or a retry option that can't be evaluated makes the result do
 2. `attempts.py` traces that code, with its handlers and loops.
 3. `payments.py` and `writes.py` find the writes in the trace, and read their keys.
 4. `loops.py`, `wrappers.py` and `jobs/` find the retries around a write, as the records of `rules.py`.
+   `jobs/options.py` lists a job's unknown options, so that the gate can ask about new ones.
 5. `failures.py` lists what can fail once the write is applied, and `propagation.py` follows that to a retry.
 6. `saves.py` lists what the failed attempt leaves behind, as `records.py` reads it. `precautions.py` evaluates the
    write's guards in the next attempt, and asks `saved_state.py` about each record and query.

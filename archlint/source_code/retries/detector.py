@@ -7,7 +7,7 @@ from enum import StrEnum
 from itertools import chain
 
 from archlint.knowledge.retries import PaymentProvider
-from archlint.records import dataclass
+from archlint.records import dataclass, replace
 from archlint.source_code.budget import RunBudget
 from archlint.source_code.retries.application import ApplicationCode
 from archlint.source_code.retries.attempts import AttemptTracer
@@ -15,11 +15,12 @@ from archlint.source_code.retries.callers import CallerSearch, CallRoute, may_re
 from archlint.source_code.retries.failures import AttemptFailure, failures_of_write, later_failures
 from archlint.source_code.retries.following import follow_definition
 from archlint.source_code.retries.jobs import go, node, php, python, ruby
+from archlint.source_code.retries.jobs.options import Job, JobOption, OptionReader
 from archlint.source_code.retries.loops import recursions, retry_loops
 from archlint.source_code.retries.payments import provider_of
 from archlint.source_code.retries.precautions import NextAttempt, asks_provider
 from archlint.source_code.retries.propagation import Propagation, retries_after_success
-from archlint.source_code.retries.rules import RetryRule
+from archlint.source_code.retries.rules import ALL_ERRORS, RetryRule
 from archlint.source_code.retries.saves import failed_attempts
 from archlint.source_code.retries.wrappers import wrapping_retries
 from archlint.source_code.retries.writes import TracedWrite, is_exposed, is_open, writes_in
@@ -33,14 +34,7 @@ from archlint.source_code.vocabulary import has_verb, has_word
 _MAX_CALLS = 7
 _MAX_TRACES = 500
 """Large payment applications need about 200."""
-_JOB_RULES = {
-    "python": python.job_retries,
-    "ruby": ruby.job_retries,
-    "javascript": node.job_retries,
-    "typescript": node.job_retries,
-    "php": php.job_retries,
-    "go": go.job_retries,
-}
+_JOB_MODULES = {"python": python, "ruby": ruby, "javascript": node, "typescript": node, "php": php, "go": go}
 
 
 class Doubt(StrEnum):
@@ -49,6 +43,7 @@ class Doubt(StrEnum):
     GUARD = "guard"
     RETRY = "retry-option"
     EFFECT = "effect"
+    OPTION = "job-option"
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,6 +53,7 @@ class RetriedWrite:
     `does` describes a payment, and is empty for another write. `renewed_at` is where its key gets a new value in each
     attempt, or None if it has no key. `queue` is the ID of the job's library. `files` are all that were traced.
     The job has up to `retries`, each after `delay` seconds or as the technology `backoff_of` waits. None is unknown.
+    `options` are the job's unknown options, if the write is only listed for those.
     """
 
     place: CodeLine
@@ -74,27 +70,34 @@ class RetriedWrite:
     delay: float | None
     backoff_of: str
     doubt: Doubt | None
+    options: tuple[JobOption, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
 class RetriedWrites:
     """The `writes` that were found, and the definitions that can't be parsed or are too complex to follow.
 
-    The `doubtful` ones may be protected, so they only need a review.
+    The `doubtful` ones may be protected, so they only need a review. `in_jobs` are the writes that would be duplicated
+    if their job were retried, whether or not it is. It lacks the jobs whose options are `unread` for the same reasons.
     """
 
     writes: tuple[RetriedWrite, ...]
     doubtful: tuple[RetriedWrite, ...]
     unfollowed: tuple[CodeLine, ...]
+    in_jobs: tuple[RetriedWrite, ...]
+    unread: tuple[CodeLine, ...]
 
 
-def retried_writes(code: ApplicationCode, focus: Collection[str] | None = None) -> RetriedWrites:
+def retried_writes(
+    code: ApplicationCode, focus: Collection[str] | None = None, *, reads_options: bool = False
+) -> RetriedWrites:
     """Return each write once for each job or function that repeats it.
 
     With a `focus`, it may leave out the writes whose retries don't pass through one of those files.
+    Only with `reads_options`, it fills `in_jobs`.
     """
     callers = CallerSearch(code, focus)
-    search = _WriteSearch(code)
+    search = _WriteSearch(code, reads_options=reads_options)
     routes = list(callers.possible_writes())
     for _ in range(_MAX_CALLS):
         exposed = [route for route in routes if not callers.is_dead_end(route) and search.is_exposed(route)]
@@ -105,10 +108,13 @@ def retried_writes(code: ApplicationCode, focus: Collection[str] | None = None) 
 class _WriteSearch:
     """Traces each route once, and again at the end if it may retry and has gained other ways to a write."""
 
-    def __init__(self, code: ApplicationCode) -> None:
+    def __init__(self, code: ApplicationCode, *, reads_options: bool) -> None:
         self._code = code
+        self._reads_options = reads_options
+        self._in_jobs: dict[tuple[CodeLine, str], RetriedWrite] = {}
         self._budget = RunBudget()
         self._found: dict[tuple[CodeLine, CodeLine, str, str], RetriedWrite] = {}
+        self._unread: set[CodeLine] = set()
         self._traced: set[tuple[CodeDefinition, frozenset[str]]] = set()
         self._exposed: set[CodeDefinition] = set()
         self._unfollowed: set[CodeDefinition] = set()
@@ -134,7 +140,9 @@ class _WriteSearch:
         found = [self._found[key] for key in sorted(self._found)]
         writes = tuple(write for write in found if not write.doubt)
         doubtful = tuple(write for write in found if write.doubt)
-        return RetriedWrites(writes, doubtful, tuple(sorted(entry.place for entry in self._unfollowed)))
+        unfollowed = tuple(sorted(entry.place for entry in self._unfollowed))
+        in_jobs = tuple(self._in_jobs[key] for key in sorted(self._in_jobs))
+        return RetriedWrites(writes, doubtful, unfollowed, in_jobs, tuple(sorted(self._unread)))
 
     def _trace(self, route: CallRoute) -> None:
         try:
@@ -147,6 +155,35 @@ class _WriteSearch:
                     self._exposed.add(route.entry)
         except UNVERIFIABLE:
             self._unfollowed.add(route.entry)
+            return
+        if self._reads_options:
+            self._read_options(tracer)
+
+    def _read_options(self, tracer: AttemptTracer) -> None:
+        # Code that enqueues the job may be too complex, which must not cost the results of the job's own trace.
+        try:
+            with self._budget.for_one_citation():
+                for write in _at_stake_in_job(tracer):
+                    self._in_jobs.setdefault((write.place, write.unit), write)
+        except UNVERIFIABLE:
+            self._unread.add(tracer.trace.entry.place)
+
+
+def _at_stake_in_job(tracer: AttemptTracer) -> Iterator[RetriedWrite]:
+    """Yield the writes that an option would duplicate if it retried their job after any error."""
+    entry = tracer.trace.entry
+    jobs = _JOB_MODULES.get(entry.module.grammar.name)
+    for write in writes_in(tracer):
+        job: Job | None = jobs.job_around(write.step, tracer) if jobs else None
+        if job is None:
+            continue
+        rule = RetryRule(entry.place, "", job.library, job.scope, ALL_ERRORS, job=job.name)
+        renewed_at = write.key.renewed_in(rule.scope, job.library.counters) if write.key else None
+        if (write.key and not renewed_at) or _is_repeated(write, rule, tracer) is False:
+            continue
+        options = OptionReader(job.library, tracer.code).of_job(job, entry)
+        unknown = tuple(option for option in options if not option.is_known)
+        yield replace(_result(write, rule, renewed_at, Doubt.OPTION, tracer), options=unknown)
 
 
 def _retried_in(tracer: AttemptTracer) -> Iterator[RetriedWrite]:
@@ -207,8 +244,8 @@ def _rules_around(write: TracedWrite, tracer: AttemptTracer) -> Iterator[RetryRu
     yield from retry_loops(write, tracer)
     yield from wrapping_retries(write.step.term, tracer)
     yield from recursions(write, tracer)
-    if job_retries := _JOB_RULES.get(tracer.trace.entry.module.grammar.name):
-        yield from job_retries(write.step, tracer)
+    if jobs := _JOB_MODULES.get(tracer.trace.entry.module.grammar.name):
+        yield from jobs.job_retries(write.step, tracer)
 
 
 def _is_repeated(write: TracedWrite, rule: RetryRule, tracer: AttemptTracer) -> bool | None:

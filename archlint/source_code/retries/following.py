@@ -7,7 +7,8 @@ from collections.abc import Callable, Iterable
 from archlint.source_code.retries.application import ApplicationCode
 from archlint.source_code.retries.attempts import AttemptTracer
 from archlint.source_code.syntax.modules import CodeDefinition
-from archlint.source_code.tracing.terms import Term
+from archlint.source_code.syntax.nodes import SyntaxNode
+from archlint.source_code.tracing.terms import NOTHING, Term
 
 _MAX_ROUNDS = 3
 _MAX_FILES = 12
@@ -49,3 +50,14 @@ def value_of(setting: CodeDefinition, code: ApplicationCode) -> Term:
     """Return the value of a named constant, or the result of a method."""
     pairs = (term for term in reversed(terms_of(setting, code)) if term.kind == "pair")
     return next(pair.parts[1] for pair in pairs if pair.label == setting.name)
+
+
+def call_of(call: SyntaxNode, near: CodeDefinition, code: ApplicationCode) -> Term:
+    """Return a decorator or another call, without following it. Its arguments mean what they do in `near`."""
+    module = near.module
+    names = {node.name for node in call.walk() if node.kind == "name"}
+    files = frozenset(path for name in names for path in code.paths_for(module, name))
+    tracer = AttemptTracer(near, code, files | {module.path}, frozenset())
+    arguments = [tracer.visit(argument) for argument in call.children[1:]]
+    imported = module.imports.get(call.name)
+    return Term("call", imported.name if imported else call.name, [NOTHING, *arguments], (module.path, call.line))

@@ -105,6 +105,16 @@ def values_of(options: Iterable[str], terms: Iterable[Term]) -> list[Term]:
     return [pair.parts[1] for pair in pairs if is_one_of(pair.label, options)]
 
 
+def own_values_of(options: Iterable[str], arguments: Iterable[Term]) -> list[Term]:
+    """Return the values of these options, except for those inside another option, as in `labels={"retry": 0}`."""
+
+    def parts_of(term: Term) -> Sequence[Term]:
+        return () if term.kind == "pair" else term.parts
+
+    pairs = (inner for term in arguments for inner in term.walk(parts_of) if inner.kind == "pair")
+    return [pair.parts[1] for pair in pairs if is_one_of(pair.label, options)]
+
+
 def count_of(value: Term) -> int | None:
     """Return a literal count, or the default of a configurable one, or None.
 
@@ -122,7 +132,8 @@ def limits_in(options: Sequence[str], arguments: Sequence[Term]) -> list[Term]:
     """Return the values of these options, or else the arguments that may hold them unseen."""
     literals = (argument.parts if argument.kind == "collection" else [argument] for argument in arguments)
     items = chain.from_iterable(literals)
-    return values_of(options, arguments) or [item for item in items if item.kind not in ("pair", "callback", *LITERALS)]
+    unseen = [item for item in items if item.kind not in ("pair", "callback", *LITERALS)]
+    return own_values_of(options, arguments) or unseen
 
 
 def limits_at_enqueues(job: str, library: RetryLibrary, code: ApplicationCode) -> Iterator[list[Term]]:
@@ -141,7 +152,7 @@ def _calls_on(job: str, methods: Sequence[str], code: ApplicationCode) -> Iterat
 
     Example: `ChargeJob.set(retry: 0)`, or `set(retry: 0)` inside `ChargeJob`.
     """
-    for user in _definitions_using(job, code):
+    for user in definitions_using(job, code):
         if not any(map(user.mentions, methods)):
             continue
         for call in terms_of(user, code):
@@ -149,7 +160,7 @@ def _calls_on(job: str, methods: Sequence[str], code: ApplicationCode) -> Iterat
                 yield call
 
 
-def _definitions_using(job: str, code: ApplicationCode) -> Iterator[CodeDefinition]:
+def definitions_using(job: str, code: ApplicationCode) -> Iterator[CodeDefinition]:
     """Yield the definitions that belong to a job's class, or mention the job."""
     for module in filter(None, map(code.module, code.having(job))):
         for definition in module.definitions:

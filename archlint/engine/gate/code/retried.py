@@ -68,7 +68,8 @@ class RetriedWriteReview:
             yield run_change_checks(self._manifests.change, (subject,), system, manifest, key)
 
     def _line_of(self, located: LocatedWrite) -> tuple[str, int]:
-        path, line = located.write.place
+        write = located.write
+        path, line = write.retried_at if write.options else write.place
         return self._manifests.shown(path), line + 1
 
     def _owner_of(self, file: str) -> tuple[str, str]:
@@ -91,8 +92,9 @@ class RetriedWriteReview:
             return False
         names = {name for check in checks for name in (check.code, check.name)}
         ignores = self._manifests.change.analysis(SuppressionDiff).new_ignores(file)
-        on_line = (ignore for ignore in ignores if ignore.acts_on == line and not names.isdisjoint(ignore.names))
-        return any(ignore.reason not in ("", PLACEHOLDER) for ignore in on_line)
+        # An ignore skips a PHP attribute, which starts like a comment.
+        on_line = (ignore for ignore in ignores if ignore.line <= line <= ignore.acts_on)
+        return any(ignore.reason not in ("", PLACEHOLDER) and not names.isdisjoint(ignore.names) for ignore in on_line)
 
 
 def _folder_of(name: str) -> str:

@@ -10,6 +10,7 @@ from archlint.records import replace
 from archlint.source_code.retries.application import ApplicationCode
 from archlint.source_code.retries.attempts import AttemptTracer
 from archlint.source_code.retries.following import terms_of
+from archlint.source_code.retries.jobs.options import Job
 from archlint.source_code.retries.rules import ALL_ERRORS, RetryRule, count_of
 from archlint.source_code.syntax.modules import CodeDefinition
 from archlint.source_code.tracing.terms import Term
@@ -19,8 +20,7 @@ from archlint.source_code.tracing.trace import Step
 def job_retries(_: Step, tracer: AttemptTracer) -> Iterator[RetryRule]:
     asynq = retry_facts().jobs["asynq"]
     entry = tracer.trace.entry
-    is_handler = any(f"{mark}) error" in entry.text.partition("{")[0] for mark in asynq.marks)
-    if not is_handler:
+    if not _is_handler(entry):
         return
     rule = RetryRule(entry.place, "Asynq retries by default", asynq, errors=ALL_ERRORS, job=entry.full_name)
     rule = replace(rule, backoff_of="sidekiq")  # Asynq has the same formula and count
@@ -28,6 +28,26 @@ def job_retries(_: Step, tracer: AttemptTracer) -> Iterator[RetryRule]:
     for limit in limits or [[]]:
         own = replace(rule, place=limit[0].place, reason="retried by `MaxRetry`") if limit else rule
         yield from own.limited_by(limit)
+
+
+def job_around(_: Step, tracer: AttemptTracer) -> Job | None:
+    asynq = retry_facts().jobs["asynq"]
+    entry = tracer.trace.entry
+    code = tracer.code
+    if not _is_handler(entry):
+        return None
+    builders = _builders_of(_task_types_of(entry, code), code)
+    users = [user for builder in builders for user in _users_of(builder, code)]
+    terms = (term for definition in (*builders, *users) for term in terms_of(definition, code))
+    return Job(entry.full_name, asynq, calls=[term for term in terms if term.name in asynq.holders])
+
+
+def _is_handler(function: CodeDefinition) -> bool:
+    return any(f"{mark}) error" in function.text.partition("{")[0] for mark in retry_facts().jobs["asynq"].marks)
+
+
+def _users_of(builder: CodeDefinition, code: ApplicationCode) -> list[CodeDefinition]:
+    return [found for found in code.definitions_with(f"{builder.name}(") if "Enqueue" in found.text]
 
 
 def _limits_of(handler: CodeDefinition, code: ApplicationCode) -> Iterator[list[Term]]:
@@ -68,7 +88,7 @@ def _builders_of(task_types: set[str], code: ApplicationCode) -> list[CodeDefini
 
 def _limits_of_builder(builder: CodeDefinition, code: ApplicationCode) -> list[list[Term]]:
     """Return the limit at each definition that enqueues a builder's task, or else the builder's own."""
-    users = [found for found in code.definitions_with(f"{builder.name}(") if "Enqueue" in found.text]
+    users = _users_of(builder, code)
     own_terms = terms_of(builder, code)
     if not users:
         return [_last_limit(own_terms)]
@@ -78,7 +98,8 @@ def _limits_of_builder(builder: CodeDefinition, code: ApplicationCode) -> list[l
 
 def _last_limit(terms: Sequence[Term]) -> list[Term]:
     """Return the argument of the last `MaxRetry` as a list, which is empty if there is none."""
-    limits = [term.arguments[0] for term in terms if term.name == "MaxRetry" and term.arguments]
+    options = retry_facts().jobs["asynq"].retries
+    limits = [term.arguments[0] for term in terms if term.name in options and term.arguments]
     return limits[-1:]
 
 

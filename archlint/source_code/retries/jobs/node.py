@@ -7,11 +7,13 @@ from collections.abc import Iterator
 from functools import lru_cache
 
 from archlint.knowledge.retries import retry_facts
+from archlint.records import replace
 from archlint.source_code.retries.application import ApplicationCode
 from archlint.source_code.retries.attempts import AttemptTracer
 from archlint.source_code.retries.following import terms_of
-from archlint.source_code.retries.jobs.classes import job_class
-from archlint.source_code.retries.rules import ALL_ERRORS, RetryRule, limits_in, values_of
+from archlint.source_code.retries.jobs.classes import class_decorators, job_class
+from archlint.source_code.retries.jobs.options import Job
+from archlint.source_code.retries.rules import ALL_ERRORS, RetryRule, count_of, limits_in, own_values_of, values_of
 from archlint.source_code.syntax.modules import CodeDefinition, ParsedModule
 from archlint.source_code.syntax.nodes import SyntaxNode
 from archlint.source_code.tracing.conditions import NEVER
@@ -23,39 +25,77 @@ _ARGUMENT = r"""\(\s*(["'`]?)([\w.:{}-]+)"""
 
 
 def job_retries(write: Step, tracer: AttemptTracer) -> Iterator[RetryRule]:
-    bullmq = retry_facts().jobs["bullmq-jobs"]
-    code = tracer.code
-    workers = (scope for scope in write.term.scopes if scope.kind == "new" and scope.name in bullmq.marks)
-    worker = next(workers, None)
-    if worker:
-        queue = _name_of(worker.arguments[0])
-    elif job := job_class(tracer, bullmq):
-        queue = _decorator_argument(re.search(f"@Processor{_ARGUMENT}", job.head), job.module.path, code)
-    else:
+    worker = _worker_around(write, tracer)
+    if worker is None:
+        return
+    queue, job = worker
+    bullmq = job.library
+    if any(count_of(cap) == 1 for cap in own_values_of(bullmq.caps, job.calls)[-1:]):
         return
     for attempts in _attempts_of(queue, write, tracer) if queue else ():
-        name = tracer.trace.entry.owner or queue
-        rule = RetryRule(attempts.place, "retried by `attempts`", bullmq, worker, ALL_ERRORS, job=name)
+        rule = RetryRule(attempts.place, "retried by `attempts`", bullmq, job.scope, ALL_ERRORS, job=job.name)
         yield from rule.limited_by([attempts], counts_first=True)
+
+
+def job_around(write: Step, tracer: AttemptTracer) -> Job | None:
+    worker = _worker_around(write, tracer)
+    if worker is None:
+        return None
+    queue, job = worker
+    producing = [*_settings_of(queue, tracer.code), *_adding(queue, write, tracer)] if queue else []
+    return replace(job, calls=[*job.calls, *producing])
+
+
+def _worker_around(write: Step, tracer: AttemptTracer) -> tuple[str, Job] | None:
+    """Return the name of the queue whose worker makes a write, and its job with only the worker's own options."""
+    bullmq = retry_facts().jobs["bullmq-jobs"]
+    code = tracer.code
+    owner = tracer.trace.entry.owner
+    workers = (scope for scope in write.term.scopes if scope.kind == "new" and scope.name in bullmq.marks)
+    if worker := next(workers, None):
+        queue = _name_of(worker.arguments[0])
+        return queue, Job(owner or queue, bullmq, calls=worker.arguments[2:], scope=worker)
+    job = job_class(tracer, bullmq)
+    if job is None:
+        return None
+    queue = _decorator_argument(re.search(f"@Processor{_ARGUMENT}", job.head), job.module.path, code)
+    processors = [decorator for decorator in class_decorators(job, code) if decorator.name == "Processor"]
+    return queue, Job(owner or queue, bullmq, [job], processors)
 
 
 def _attempts_of(queue: str, write: Step, tracer: AttemptTracer) -> list[Term]:
     """Return the attempts of each job that is added to a queue and may reach the write."""
     options = retry_facts().jobs["bullmq-jobs"].attempts
-    calls = _producer_calls(tracer.code)
-    settings = [value for call in calls for name, value in _declared_queues(call) if name == queue]
-    settings += (call for call in calls if call.receiver.name == "BullModule" and call.name.startswith("forRoot"))
-    defaults = values_of(options, settings)[:1]
-    adding = [call for call in calls if call.name in ("add", "addBulk") and _queue_of(call, tracer.code) == queue]
-    if not adding:
+    defaults = values_of(options, _settings_of(queue, tracer.code))[:1]
+    if not _calls_that_add(queue, tracer.code):
         return defaults
     attempts = []
-    for call in adding:
+    for call in _adding(queue, write, tracer):
         if call.name == "addBulk":
-            attempts += values_of(options, values_of(["opts"], call.arguments)) or defaults
-        elif call.arguments and _may_run(call.arguments[0], write, tracer.trace):
+            attempts += own_values_of(options, values_of(["opts"], call.arguments)) or defaults
+        else:
             attempts += limits_in(options, call.arguments[2:])[-1:] or defaults
     return attempts
+
+
+def _settings_of(queue: str, code: ApplicationCode) -> list[Term]:
+    """Return what configures a queue, and then what configures all queues."""
+    calls = _producer_calls(code)
+    settings = [value for call in calls for name, value in _declared_queues(call) if name == queue]
+    settings += (call for call in calls if call.receiver.name == "BullModule" and call.name.startswith("forRoot"))
+    return settings
+
+
+def _calls_that_add(queue: str, code: ApplicationCode) -> list[Term]:
+    calls = (call for call in _producer_calls(code) if call.name in ("add", "addBulk"))
+    return [call for call in calls if _queue_of(call, code) == queue]
+
+
+def _adding(queue: str, write: Step, tracer: AttemptTracer) -> Iterator[Term]:
+    """Yield the calls that add a job which may reach the write."""
+    for call in _calls_that_add(queue, tracer.code):
+        if call.name == "addBulk" or (call.arguments and _may_run(call.arguments[0], write, tracer.trace)):
+            yield call
 
 
 @lru_cache(maxsize=2)  # one for each revision

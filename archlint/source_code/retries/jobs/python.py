@@ -11,12 +11,14 @@ from archlint.source_code.retries.application import CodeClass, class_of
 from archlint.source_code.retries.attempts import AttemptTracer, class_names
 from archlint.source_code.retries.following import terms_of, value_of
 from archlint.source_code.retries.jobs.classes import inherited, job_class
+from archlint.source_code.retries.jobs.options import Job
 from archlint.source_code.retries.rules import (
     ALL_ERRORS,
     RetryRule,
     class_filters,
     limits_at_enqueues,
     limits_in,
+    own_values_of,
     requested_retries,
     values_of,
 )
@@ -32,16 +34,36 @@ def is_task(decorator: Term) -> bool:
 
 
 def job_retries(write: Step, tracer: AttemptTracer) -> Iterator[RetryRule]:
+    for task in _tasks_around(write, tracer):
+        has_spread = any(argument.kind == "spread" for argument in task.decorator.arguments)
+        if task.library.id == "celery":
+            yield from _celery_retries(task)
+        elif not has_spread or task.option(task.library.retries):
+            yield from _dramatiq_retries(task)
+        if has_spread:
+            yield replace(task.rule(task.decorator, "retried by its options"), is_doubtful=True)
+
+
+def job_around(write: Step, tracer: AttemptTracer) -> Job | None:
+    task = next(_tasks_around(write, tracer), None)
+    if task is None:
+        return None
+    classes = list(task.classes())
+    # A base class of another package is an unknown option.
+    bases = [] if classes else own_values_of(["base"], task.decorator.arguments)
+    foreign = [Term("call", base.name, place=base.place) for base in bases]
+    return Job(task.name, task.library, classes, [*task.annotations(), *foreign])
+
+
+def _tasks_around(write: Step, tracer: AttemptTracer) -> Iterator[_Task]:
     entry = tracer.trace.entry
     decorators = [scope for scope in write.term.scopes if scope.place[0] == entry.module.path]
-    for name, rules_of in (("celery", _celery_retries), ("dramatiq", _dramatiq_retries)):
+    for name in ("celery", "dramatiq"):
         library = retry_facts().jobs[name]
         marks = (scope for scope in decorators if scope.name in library.marks and scope.place[1] in entry.lines)
         task = _Task(tracer, library, next(marks, NOTHING))
-        if any(argument.kind == "spread" for argument in task.decorator.arguments):
-            yield replace(task.rule(task.decorator, "retried by its options"), is_doubtful=True)
-        elif task.decorator is not NOTHING or task.own_class:
-            yield from rules_of(task)
+        if task.decorator is not NOTHING or task.own_class:
+            yield task
 
 
 class _Task:
@@ -57,9 +79,9 @@ class _Task:
     def option(self, names: Sequence[str]) -> list[Term]:
         """Return the value that applies as a list, which is empty if the option isn't set."""
         code = self.tracer.code
-        if values := values_of(names, [*self._annotations(), *self.decorator.arguments]):
+        if values := own_values_of(names, [*self.annotations(), *self.decorator.arguments]):
             return values[:1]
-        members = (inherited(name, holder, code) for holder in self._classes() for name in names)
+        members = (inherited(name, holder, code) for holder in self.classes() for name in names)
         return [value_of(member, code) for member in members if member][:1]
 
     def setting(self, *names: str) -> list[Term]:
@@ -72,7 +94,7 @@ class _Task:
         definitions = (found for found in code.definitions_with(*words) if is_for_production(found.module.path))
         return [term for definition in definitions for term in terms_of(definition, code)]
 
-    def _annotations(self) -> list[Term]:
+    def annotations(self) -> list[Term]:
         """Return the options that `task_annotations` gives this task, and then those for all tasks.
 
         Example: `app.conf.task_annotations = {"*": {"autoretry_for": (Exception,)}}` is for all tasks.
@@ -80,7 +102,8 @@ class _Task:
         pairs: list[Term] = []
         for value in self.setting("task_annotations"):
             pairs += (term for term in value.walk() if term.kind == "pair")
-        return [*self._for_this_task(pairs), *(pair for pair in pairs if pair.label == "*")]
+        for_all = (pair for pair in pairs if pair.label == "*")
+        return [pair.parts[1] for pair in (*self._for_this_task(pairs), *for_all)]
 
     def _for_this_task(self, pairs: Sequence[Term]) -> list[Term]:
         """Return the pairs whose key is the `name` in the decorator, or a path such as `billing.tasks.charge`."""
@@ -88,7 +111,7 @@ class _Task:
         path_ending = f".{self.name}"
         return [pair for pair in pairs if pair.label in given_names or pair.label.endswith(path_ending)]
 
-    def _classes(self) -> Iterator[CodeClass]:
+    def classes(self) -> Iterator[CodeClass]:
         if self.own_class:
             yield CodeClass(self.own_class.module, "Meta")
             yield self.own_class

@@ -11,6 +11,7 @@ from archlint.source_code.retries.application import ApplicationCode, CodeClass
 from archlint.source_code.retries.attempts import AttemptTracer
 from archlint.source_code.retries.following import terms_of
 from archlint.source_code.retries.jobs.classes import job_class
+from archlint.source_code.retries.jobs.options import Job
 from archlint.source_code.retries.rules import (
     ALL_ERRORS,
     ErrorFilter,
@@ -39,6 +40,19 @@ def job_retries(_: Step, tracer: AttemptTracer) -> Iterator[RetryRule]:
     elif job := job_class(tracer, jobs["active-job"]):
         yield from (rule for rule, _ in requested_retries(tracer, jobs["active-job"], _name_of(job)))
         yield from _active_job_retries(job, tracer.code)
+
+
+def job_around(_: Step, tracer: AttemptTracer) -> Job | None:
+    sidekiq = retry_facts().jobs["sidekiq"]
+    if job := job_class(tracer, sidekiq):
+        return Job(_name_of(job), sidekiq, [job])
+    library = retry_facts().jobs["active-job"]
+    job = job_class(tracer, library)
+    if job is None:
+        return None
+    if "sidekiq" in _adapter_of(job, tracer.code):
+        library = replace(library, retries=sidekiq.retries)
+    return Job(_name_of(job), library, [job])
 
 
 def _name_of(job: CodeClass) -> str:
