@@ -8,11 +8,13 @@ from itertools import pairwise, takewhile
 
 from archlint.records import dataclass, replace
 from archlint.source_code.budget import TRACE_STEPS, limited_to, spend, trace_cache
+from archlint.source_code.readers.outcomes import EditOutcome, Happening, Standing
 from archlint.source_code.tracing.calls import is_building, is_computing, is_sending
 from archlint.source_code.tracing.conditions import ALWAYS, NEVER, Condition
 from archlint.source_code.tracing.memory import changed_objects
 from archlint.source_code.tracing.simplifying import template
-from archlint.source_code.tracing.terms import CALLS, NOTHING, NULL, SELF, SETUP, Term
+from archlint.source_code.tracing.spreads import entries_in, merge_of, merged_by
+from archlint.source_code.tracing.terms import CALLS, NOTHING, NULL, SELF, SETUP, CodeLine, Term
 from archlint.source_code.tracing.trace import CodeTrace, Step
 from archlint.source_code.vocabulary import has_verb, has_word, is_named, plain, time_units, words_in
 
@@ -25,6 +27,7 @@ class PassedValue:
     """A `value` that `holder` sets if `condition` is true. `labels` are its name and those of the mappings around it.
 
     A positional argument is named after its callee. `detours` name the unknown code that it has passed through.
+    `overrides` are the mappings that are merged over it, and that can't be evaluated.
     """
 
     labels: tuple[str, ...]
@@ -33,6 +36,7 @@ class PassedValue:
     condition: Condition = ALWAYS
     is_positional: bool = False
     detours: frozenset[str] = frozenset()
+    overrides: tuple[Term, ...] = ()
 
     @property
     def position(self) -> int:
@@ -153,8 +157,10 @@ class _Search:
         if term.kind in CALLS:
             if is_receiver or not is_sending(term) or has_verb("builds", term.receiver.name):
                 # What built a request is part of it, unlike what fetched its data.
-                yield from self.values_in(term.receiver, is_receiver or is_building(term))
-                yield from self._set_by(term)
+                inherited = self.values_in(term.receiver, is_receiver or is_building(term))
+                spreads = [argument for argument in term.arguments if argument.kind == "spread"]
+                yield from self._under(inherited, spreads, is_deep=True)
+                yield from self._set_by(term) if is_receiver else self._through_unknown_call(term)
         elif term.kind == "pair":
             yield from self._set_by(term)
         elif term.kind == "member":
@@ -170,7 +176,47 @@ class _Search:
             for position, part in enumerate(term.parts[term.kind == "callback" :]):
                 if term.kind == "collection" and part.kind not in ("pair", "spread"):
                     yield PassedValue((str(position),), part, term, is_positional=True)
-                yield from self.values_in(part)
+                yield from self._values_of_item(part, term)
+
+    def _values_of_item(self, item: Term, owner: Term) -> list[PassedValue]:
+        """Return the values in an entry or an argument, as the spreads after it leave them."""
+        values = self.values_in(item)
+        if not values or item.kind not in ("pair", "spread"):
+            return values
+        later = owner.parts[owner.parts.index(item) + 1 :]
+        return self._under(values, [part for part in later if part in self._trace.overriding])
+
+    def _through_unknown_call(self, call: Term) -> list[PassedValue]:
+        """Return what a call's arguments set. It may merge them in any order, as `tools.combine(a, b)` may."""
+        values = list(self._set_by(call))
+        mappings = [argument for argument in call.arguments if argument.kind == "collection"]
+        if call.kind != "call" or not mappings:
+            return values
+        others = [argument for argument in call.arguments if argument.kind != "pair" and not self.values_in(argument)]
+        return self._under(values, others, is_deep=True)
+
+    def _under(
+        self,
+        values: list[PassedValue],
+        sources: Sequence[Term],
+        labels: tuple[str, ...] = (),
+        condition: Condition = ALWAYS,
+        *,
+        is_deep: bool = False,
+    ) -> list[PassedValue]:
+        """Return what is left of some values once `sources` are merged into the mapping at `labels`."""
+        for source in sources if values else ():
+            for when, entry in entries_in(source, self._trace, condition):
+                spend(len(values) // _COPIES_PER_STEP)
+                if entry.kind != "pair":
+                    values = [_with_override(old, entry, labels) for old in values]
+                elif not is_deep:
+                    values = self._replaced(values, (*labels, entry.label), when)
+        return values
+
+    def _replaced(self, values: list[PassedValue], labels: tuple[str, ...], condition: Condition) -> list[PassedValue]:
+        """Return the values, of which those in the mapping at `labels` are lost if the condition is true."""
+        return [self._nested([old], (), -condition)[0] if _is_inside(old, labels) else old for old in values]
 
     def _set_by(self, term: Term) -> Iterator[PassedValue]:
         """Yield what a pair or the arguments of a call set."""
@@ -192,7 +238,7 @@ class _Search:
                     Term("operation", "*", (argument, following), argument.place) if _is_unit(following) else argument
                 )
                 yield PassedValue((term.name,), value, term, is_positional=True)
-            yield from self.values_in(argument)
+            yield from self._values_of_item(argument, term)
 
     def _after(self, change: Step, changed: Term, values: list[PassedValue]) -> list[PassedValue]:
         """Return an object's values after an assignment to it, or a call of one of its setters."""
@@ -204,16 +250,16 @@ class _Search:
         is_cleared = change.term.kind == "call" and change.term.name.lower() == "clear"
         if is_cleared or (change.term.kind == "pair" and change.term.label):
             replaced = labels if is_cleared else (*labels, change.term.label)
-            values = [
-                self._nested([old], (), -change.condition)[0] if old.labels[:-1][: len(replaced)] == replaced else old
-                for old in values
-            ]
+            values = self._replaced(values, replaced, change.condition)
+        merge = merge_of(change.term)
+        values = self._under(values, merged_by(change), labels, change.condition, is_deep=bool(merge and merge.is_deep))
         # In `setTimeout(() => controller.abort(), 5000)`, the controller gets the timer's values.
         chained = takewhile(lambda term: words_in(term.name)[:1] == ("with",), change.term.receiver.chain())
         sources = change.term.scopes[-1:] if change.term.name == "abort" else (*chained, change.term)
         spend(len(values) // _COPIES_PER_STEP)
         added = (passed for source in sources for passed in self._set_by(source))
-        return [*values, *self._nested(added, labels, change.condition)]
+        new = self._nested(added, labels, change.condition)
+        return [*new, *values] if merge and merge.first_wins else [*values, *new]
 
     def _nested(
         self, values: Iterable[PassedValue], labels: tuple[str, ...], condition: Condition = ALWAYS
@@ -227,9 +273,30 @@ class _Search:
                 both(old.condition, condition),
                 old.is_positional,
                 old.detours,
+                old.overrides,
             )
             for old in values
         ]
+
+
+def _is_inside(passed: PassedValue, labels: tuple[str, ...]) -> bool:
+    return passed.labels[:-1][: len(labels)] == labels
+
+
+def _with_override(passed: PassedValue, source: Term, labels: tuple[str, ...]) -> PassedValue:
+    if source in passed.overrides or not _is_inside(passed, labels):
+        return passed
+    return replace(passed, overrides=(*passed.overrides, source))
+
+
+def merged_over(old: Sequence[PassedValue], new: Sequence[PassedValue], place: CodeLine) -> EditOutcome | None:
+    """Return a doubt if the head merges a further mapping over a value and that can't be evaluated, or else None."""
+    known = {source.spelling for passed in old for source in passed.overrides}
+    sources = [source for passed in new for source in passed.overrides if source.spelling not in known]
+    if not sources:
+        return None
+    terms = [term for source in sources for term in source.walk()]
+    return EditOutcome(Standing.UNKNOWN, Happening.MERGED_OVER, place, [place, sources[0].place], terms)
 
 
 def _passes_options(member: Term) -> bool:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Container, Hashable, Iterator
 from functools import cached_property
 
-from archlint.source_code.readers.arguments import PassedValue, calls_reached, chain_end, values_reaching
+from archlint.source_code.readers.arguments import PassedValue, calls_reached, chain_end, merged_over, values_reaching
 from archlint.source_code.readers.matching import TracePair, paired
 from archlint.source_code.readers.outcomes import EditOutcome, Extent, Happening, Standing
 from archlint.source_code.readers.sent_key import SentKey, is_empty, is_free_data, is_only_without, main_key
@@ -145,7 +145,7 @@ class KeyReading(SentKey):
         has_new_detour = not new._passed.detours <= self._passed.detours
         if has_new_detour or self._is_sent_differently(new) or new._other_uses() != self._other_uses():
             return new._outcome(Standing.UNKNOWN, Happening.KEY_MOVED)
-        return new._outcome(Standing.HOLDS)
+        return merged_over(self._sent, new._sent, new.place) or new._outcome(Standing.HOLDS)
 
     def _is_call_for_null_key(self, write: Step, pair: TracePair) -> bool:
         """Return whether a write is the second one in `if key: send(key) else: send()`."""

@@ -96,7 +96,9 @@ class TracePair:
         }
         steps = (step for step in self.added if step.is_statement and step.order < call.order)
         helpers = (
-            step.term for step in steps if step.owner in (NOTHING, SELF) and not has_verb("reads", step.term.name)
+            step.term
+            for step in steps
+            if (step.owner in (NOTHING, SELF) or _may_merge(step, objects)) and not has_verb("reads", step.term.name)
         )
         return [helper for helper in helpers if not objects.isdisjoint(helper.arguments)]
 
@@ -162,6 +164,12 @@ class TracePair:
     @cached_property
     def _base_names(self) -> set[str]:
         return {plain(term.name) for term in all_terms(self.base)}
+
+
+def _may_merge(step: Step, objects: Set[Term]) -> bool:
+    """Return whether a module's function gets one of the objects and then more, like `tools.blend(options, extra)`."""
+    arguments = step.term.arguments
+    return step.owner.kind == "name" and len(arguments) > 1 and arguments[0] in objects and not is_sending(step.term)
 
 
 def _may_do_anything(step: Step) -> bool:

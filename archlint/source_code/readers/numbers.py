@@ -7,7 +7,14 @@ from collections.abc import Callable, Container, Iterator, Sequence
 
 from archlint.knowledge.languages import TIME_SCALES
 from archlint.records import dataclass, replace
-from archlint.source_code.readers.arguments import PassedValue, calls_reached, chain_end, in_effect, values_reaching
+from archlint.source_code.readers.arguments import (
+    PassedValue,
+    calls_reached,
+    chain_end,
+    in_effect,
+    merged_over,
+    values_reaching,
+)
 from archlint.source_code.readers.matching import TracePair, paired, terms_in
 from archlint.source_code.readers.number_forms import (
     ROUNDS,
@@ -161,7 +168,7 @@ class NumberReading:
             return EditOutcome(Standing.BROKEN, Happening.OTHER_NUMBER, self.place, lines, (), numbers, labels=labels)
         is_sole = all(quantity_of(value) == self._quantity for value in self._values_in_base())
         has_other_unit = self._conversion != self._reader.typical_conversion(self._passed, self.trace)
-        is_certain = is_sole and not (has_other_unit and self._passed.name == "timeout")
+        is_certain = is_sole and not self._passed.overrides and not (has_other_unit and self._passed.name == "timeout")
         return EditOutcome(Standing.HOLDS if is_certain else Standing.UNKNOWN, None, self.place, lines)
 
     @property
@@ -318,7 +325,10 @@ class NumberReading:
                         Standing.UNKNOWN, Happening.OVERRIDDEN, namesakes[-1].holder.place, [new.holder.place]
                     )
         passed_with = {passed.value: passed for passed in namesakes}
-        return worst_of([self._compare_value(value, passed_with.get(value, namesakes[-1]), head) for value in values])
+        outcomes = [self._compare_value(value, passed_with.get(value, namesakes[-1]), head) for value in values]
+        effective = [new for new in namesakes if new.value in values]
+        doubt = merged_over([mine, *self._rivals(self.step, self.trace)], effective, namesakes[-1].holder.place)
+        return worst_of([*outcomes, doubt] if doubt else outcomes)
 
     def _compare_value(self, value: Term, passed: PassedValue, head: CodeTrace, depth: int = 4) -> EditOutcome:
         terms = list(terms_in([value]))

@@ -38,6 +38,7 @@ class Happening(StrEnum):
     NO_NUMBER = "the setting is gone or disabled"
     NUMBER_UNKNOWN = "the number now depends on something that archlint can't evaluate"
     NUMBER_MOVED = "the number is now set in another way"
+    MERGED_OVER = "options that archlint can't evaluate may now override it"
     NO_CHECK = "the duplicate check no longer prevents the write"
     NO_MARKER = "the marker that the check looks for is no longer saved"
     MARKER_CLEARED = "the marker is now deleted even after a successful write"

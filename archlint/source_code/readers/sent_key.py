@@ -29,9 +29,9 @@ class SentKey:
         self._passed = passed
         self._retries = frozenset(filter(is_retry, write.term.scopes))
         namesakes = [other for other in values_reaching(write, trace) if self._is_namesake(other)]
-        cases = [
-            case for condition, value in in_effect(namesakes, write, trace) for case in self._split(condition, value)
-        ]
+        effective = in_effect(namesakes, write, trace)
+        cases = [case for condition, value in effective for case in self._split(condition, value)]
+        self._sent = [other for other in namesakes if any(other.value is value for _, value in effective)]
         self.keys: Sequence[Term] = [value for _, value in cases if not is_empty(value)]
         self._cases = [
             (condition, value)
@@ -183,7 +183,7 @@ class SentKey:
         """
         generated = {term for key in self.keys for term, _ in changing_terms(key, self.trace)}
         calls = (term for term in self.terms if term.kind == "call" and term not in generated)
-        return bool(self._passed.detours) or not all(map(is_computing, calls))
+        return bool(self._passed.detours or self._passed.overrides) or not all(map(is_computing, calls))
 
 
 def is_only_without(keys: Iterable[Term], condition: Condition, trace: CodeTrace) -> bool:

@@ -7,64 +7,24 @@ import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Origin
+from archlint.production.parts import UNKNOWN_TEXT, Origin
 from archlint.production.programs import Environment
-from archlint.records import dataclass
+from archlint.source_code.merges import Merge
+from archlint.source_code.settings.holders import merge_of
 from archlint.source_code.settings.text_reader import parse_expression
+from archlint.source_code.settings.values import (
+    ANY_KEY,
+    CORES,
+    Cores,
+    Evaluated,
+    Name,
+    Seconds,
+    either,
+    entries_of,
+    is_open,
+    merged,
+)
 from archlint.source_code.syntax.nodes import SyntaxNode
-
-CORES = "x0cores0x"
-"""A marker in a text for the number of the node's processors. A number before it is a factor."""
-
-
-@dataclass(frozen=True, slots=True)
-class Cores:
-    """A count for each processor of the node. A small constant that is added to it is ignored."""
-
-    factor: float = 1
-
-
-@dataclass(frozen=True, slots=True)
-class Seconds:
-    amount: float
-
-
-@dataclass(frozen=True, slots=True)
-class Name:
-    """A module, class or function by its dotted name."""
-
-    dotted: str
-
-
-@dataclass(frozen=True, slots=True)
-class Evaluated:
-    """A plain value, or a dict or list of `Evaluated`. `origin` is that of the variable or key that gave it."""
-
-    value: Any = UNKNOWN
-    origin: Origin | None = None
-
-    @property
-    def text(self) -> str:
-        """Return the value as the text of a setting, or `UNKNOWN_TEXT`."""
-        value = self.value
-        if value is None:
-            return "none"
-        if isinstance(value, bool | dict):
-            return "true" if value else "false"
-        if isinstance(value, list):
-            return " ".join(item.text for item in value)
-        if isinstance(value, Cores | Seconds):
-            return f"{value.factor:g}{CORES}" if isinstance(value, Cores) else f"{value.amount:f}s"
-        return str(value) if isinstance(value, str | int | float) else UNKNOWN_TEXT
-
-    @property
-    def truth(self) -> bool | None:
-        """Return whether the value is truthy, or None if it is unknown.
-
-        A variable from a Secret counts as not empty.
-        """
-        return None if self.value is UNKNOWN or isinstance(self.value, Name) else bool(self.value)
-
 
 _ARITHMETIC: Mapping[str, Callable[[Any, Any], Any]] = {
     "+": operator.add, "-": operator.sub, "*": operator.mul, "//": operator.floordiv, "/": operator.truediv,
@@ -171,20 +131,32 @@ class Evaluator:
         return f"{owner.dotted if isinstance(owner, Name) else variable}.{call.name}"
 
     def arguments(self, nodes: Sequence[SyntaxNode]) -> dict[str, Evaluated] | None:
-        """Return arguments or entries by their key or position, or None if unknown ones may be among them."""
+        """Return arguments or entries by their key or position, or None if they can't be parsed.
+
+        If unknown ones may be among them, the result `is_open`.
+        """
         by_key: dict[str, Evaluated] = {}
         for index, node in enumerate(nodes):
             if node.kind == "unparsed":  # it may be the rest of the argument before it
                 return None
             if node.kind == "spread" and node.name != "*":
-                unpacked = self.of(node.children[0]).value if node.children else None
-                if not isinstance(unpacked, dict):
-                    return None
-                by_key |= unpacked
+                unpacked = self.of(node.children[0]) if node.children else Evaluated()
+                by_key = merged([by_key, entries_of(unpacked)])
                 continue
             key = node.children[0] if node.kind == "pair" else node
-            by_key[self.of(key).text if node.kind == "pair" else str(index)] = self.at_place(node, key)
+            name = self.of(key).text if node.kind == "pair" else str(index)
+            # A key that can't be evaluated is one entry, and probably not a setting that is written out beside it.
+            by_key[f"{name}{index}" if name == ANY_KEY else name] = self.at_place(node, key)
         return by_key
+
+    def merged_operands(self, nodes: Sequence[SyntaxNode], merge: Merge) -> dict[str, Evaluated]:
+        """Return the entries that a merge makes of mappings and named arguments."""
+        mappings = []
+        for node in nodes:
+            is_entry = node.kind == "pair" or node.name == "**"
+            entries = self.arguments([node]) if is_entry else None
+            mappings.append(entries_of(self.of(node)) if entries is None else entries)
+        return merged(mappings[:: -1 if merge.first_wins else 1], is_deep=merge.is_deep)
 
     def at_place(self, node: SyntaxNode, key: SyntaxNode) -> Evaluated:
         """Evaluate a node, and give the result the origin of `key` if it has none."""
@@ -231,11 +203,11 @@ class Evaluator:
         return self.member(owner.value, node.name) if isinstance(owner.value, Name) else Evaluated()
 
     def _of_collection(self, node: SyntaxNode) -> Evaluated:
-        """Evaluate a list or a dict. A dict is unknown if it unpacks something unknown."""
+        """Evaluate a list or a dict. A dict is open if it unpacks something unknown."""
         if node.name != "{" or any(item.kind not in ("pair", "spread", "function") for item in node.children):
             return self.of_all(node.children)
         entries = self.arguments(node.children)
-        return Evaluated() if entries is None else Evaluated(entries)
+        return Evaluated() if entries is None else _mapping(entries)
 
     def _of_index(self, node: SyntaxNode) -> Evaluated:
         """Evaluate `a[key]` for a known dict or the environment."""
@@ -255,7 +227,7 @@ class Evaluator:
         condition, then, otherwise = node.children
         holds = self.of(condition).truth
         if holds is None:
-            return Evaluated()
+            return either(self.of(then), self.of(otherwise))
         return self.of(then if holds else otherwise)
 
     def _of_operation(self, node: SyntaxNode) -> Evaluated:
@@ -264,6 +236,8 @@ class Evaluator:
         if len(node.children) == 1:
             return _unary(node.name, self.of(node.children[0]))
         left, right = map(self.of, node.children)
+        if node.name == "|" and (isinstance(left.value, dict) or isinstance(right.value, dict)):
+            return _mapping(merged(map(entries_of, (left, right))))
         if node.name in ("in", "not in") and right.value == Name("os.environ"):
             is_set = self.variable(left.text, Evaluated(None), node).value is not None
             return Evaluated(is_set == (node.name == "in"))
@@ -274,8 +248,10 @@ class Evaluator:
         for part in node.children:
             previous = operand
             operand = self.of(part)
+            if operand.truth is None and part is not node.children[-1]:
+                return either(Evaluated(None) if node.name == "and" else operand, self.of(node.children[-1]))
             if operand.truth is None:
-                return Evaluated()
+                return operand if isinstance(operand.value, dict) else Evaluated()
             # `or` stops at the first true operand, and `and` at the first false one.
             if operand.truth == (node.name == "or"):
                 return Evaluated(operand.value, operand.origin or previous.origin)
@@ -283,10 +259,12 @@ class Evaluator:
 
     def _of_call(self, node: SyntaxNode) -> Evaluated:
         """Evaluate a call of a known function, such as a getter of variables or a conversion. Others are unknown."""
+        if merge := merge_of(node):
+            return _mapping(self.merged_operands(node.children[not merge.is_method :], merge))
         dotted = self.called(node)
         arguments = self.arguments(node.children[1:])
         name = dotted.rpartition(".")[2]
-        if arguments is None:
+        if arguments is None or is_open(arguments):
             return Evaluated()
         # Positional arguments are keyed by their index.
         first = arguments.get("0", Evaluated())
@@ -298,7 +276,7 @@ class Evaluator:
             return Evaluated(Cores())
         return (
             self._duration_call(name, first, arguments, node)
-            or _collection_call(name, arguments)
+            or _min_or_max(name, arguments)
             or _wrapped_argument(dotted, first, arguments)
             or self._conversion_call(dotted, first, node)
         )
@@ -429,17 +407,20 @@ def _reads_variable(function: str, argument: str) -> bool:
     return bool(is_known_getter or (argument.isupper() and _CUSTOM_GETTER.fullmatch(function)))
 
 
-def _collection_call(name: str, arguments: dict[str, Evaluated]) -> Evaluated | None:
-    """Evaluate `min`, `max`, or `dict` with only keyword arguments. Return None for other calls."""
-    if name in ("max", "min") and arguments:
-        values = [argument.value for argument in arguments.values()]
-        if name == "min":
-            return Evaluated(min(values))
-        # In `max(2, cpu_count())`, the core count is assumed to be the larger.
-        cores = [value for value in values if isinstance(value, Cores)]
-        return Evaluated(cores[0] if cores else max(values))
-    has_positional_argument = "0" in arguments
-    return Evaluated(arguments) if name == "dict" and not has_positional_argument else None
+def _mapping(entries: dict[str, Evaluated]) -> Evaluated:
+    return Evaluated() if entries.keys() == {ANY_KEY} else Evaluated(entries)
+
+
+def _min_or_max(name: str, arguments: dict[str, Evaluated]) -> Evaluated | None:
+    """Evaluate `min` or `max`. Return None for other calls."""
+    if name not in ("max", "min") or not arguments:
+        return None
+    values = [argument.value for argument in arguments.values()]
+    if name == "min":
+        return Evaluated(min(values))
+    # In `max(2, cpu_count())`, the core count is assumed to be the larger.
+    cores = [value for value in values if isinstance(value, Cores)]
+    return Evaluated(cores[0] if cores else max(values))
 
 
 def _wrapped_argument(dotted: str, first_argument: Evaluated, arguments: dict[str, Evaluated]) -> Evaluated | None:

@@ -22,9 +22,13 @@ class Form(Enum):
 
 
 class Mention(NamedTuple):
-    """A name at the offset `start`. `span` has the offsets at which its values start and end."""
+    """A name at the offset `start`. `span` has the offsets at which its values start and end.
+
+    The value of a parameter only `is_default`.
+    """
 
     start: int
     form: Form = Form.USED
     values: tuple[SyntaxNode, ...] = ()
     span: tuple[int, int] = (0, 0)
+    is_default: bool = False

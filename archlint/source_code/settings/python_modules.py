@@ -12,12 +12,13 @@ from archlint.production.parts import UNKNOWN_TEXT, Origin
 from archlint.production.programs import Environment
 from archlint.records import dataclass
 from archlint.source_code.settings.code_text import CodeText, statements_of
-from archlint.source_code.settings.expressions import Evaluated, Name
+from archlint.source_code.settings.holders import merge_of, written_key
 from archlint.source_code.settings.scripts import Script
+from archlint.source_code.settings.values import ANY_KEY, Evaluated, Name, merged
 from archlint.source_code.syntax.nodes import SyntaxNode
 
 Arguments = Mapping[str, Evaluated] | None
-"""A call's arguments by keyword or position, or None if they are unknown."""
+"""A call's arguments by keyword or position, or None if they can't be parsed."""
 _Functions = tuple[SyntaxNode, ...]
 
 _MAX_MODULES = 60
@@ -181,7 +182,7 @@ class Module(Script):
     def _pydantic_fields(self, node: SyntaxNode, defaults: Mapping[str, Evaluated]) -> dict[str, Evaluated]:
         """Return the fields of a `BaseSettings` class, or none if their variables' names are unknown."""
         bindings = (inner.children for inner in node.walk() if inner.kind in ("assign", "pair"))
-        prefix = next((self.of(value).text for key, value in bindings if _written_key(key) == "env_prefix"), "")
+        prefix = next((self.of(value).text for key, value in bindings if written_key(key) == "env_prefix"), "")
         if UNKNOWN_TEXT in prefix or any(inner.name.endswith("customise_sources") for inner in node.walk()):
             return {}
         names = [statement.children[0].name for statement in node.children[1].children if statement.kind == "assign"]
@@ -201,7 +202,7 @@ class Module(Script):
 
     def run_other(self, statement: SyntaxNode, *, is_certain: bool) -> None:
         if statement.kind == "import":
-            self._run_import(statement)
+            self._run_import(statement, is_certain=is_certain)
         elif statement.kind == "call":
             self._run_dict_update(statement, is_certain=is_certain)
         elif statement.kind == "class" and _SETTINGS_NAME.search(statement.name) and is_certain:
@@ -211,8 +212,7 @@ class Module(Script):
                 if last.kind == "exit" and (settings := self._as_settings(last.children[0])):
                     self.names[statement.name] = Evaluated(settings)
 
-    def _run_import(self, statement: SyntaxNode) -> None:
-        """Bind an import's names. After `import *` from an unread module, any name may exist (`is_open`)."""
+    def _run_import(self, statement: SyntaxNode, *, is_certain: bool) -> None:
         source = statement.name
         for name, _, alias in (imported.name.partition(" as ") for imported in statement.children):
             if not source:
@@ -221,12 +221,32 @@ class Module(Script):
             elif name != "*":
                 self.names[alias or name] = Evaluated(Name(f"{source.lstrip('.')}.{name}"))
                 self._imports[alias or name] = source, name
-            elif module := self._modules.named(source, self.text):
-                self.names |= module.names
-                self._imports |= module._imports
-                self.is_open |= module.is_open
             else:
-                self.is_open = True
+                self._import_all(statement, is_certain=is_certain)
+
+    def _import_all(self, statement: SyntaxNode, *, is_certain: bool) -> None:
+        """Apply `import *`. A module that isn't read may have any name, and replace the values before it."""
+        module = self._modules.named(statement.name, self.text)
+        self.is_open |= module is None or module.is_open
+        if module:
+            self._imports |= module._imports
+            self._bind_all(module.names, is_certain=is_certain)
+        elif not self._is_optional(statement):
+            self._bind_all({ANY_KEY: Evaluated()})
+
+    def _is_optional(self, statement: SyntaxNode) -> bool:
+        """Return whether an import is in a `try`, as that of a developer's file is, which a build doesn't have."""
+        return any(node.kind == "try" and statement in node.children[0].walk() for node in self.tree.walk())
+
+    def _bind_all(self, names: Mapping[str, Evaluated], *, is_certain: bool = True) -> None:
+        imported = {name: old for name, old in self.names.items() if isinstance(old.value, Name) and name not in names}
+        if not is_certain:
+            names = {name: new if self._stays(name, new) else Evaluated() for name, new in names.items()}
+        self.names = merged([self.names, names]) | imported
+
+    def _stays(self, name: str, new: Evaluated) -> bool:
+        """Return whether it doesn't matter if a name gets this value, because it has it, or it is only an import."""
+        return self.names.get(name) is new or isinstance(new.value, Name)
 
     def assign(self, target: SyntaxNode, evaluated: Evaluated) -> None:
         """Record the value that is assigned to a name, an attribute or a key."""
@@ -236,29 +256,41 @@ class Module(Script):
         elif target.kind == "member":
             self.attributes[target.name] = evaluated
         elif target.kind == "index":
-            owner = self.of(target.children[0]).value
-            (owner if isinstance(owner, dict) else self.attributes)[self.of(target.children[1]).text] = evaluated
+            owner, key = target.children
+            # An unknown key may be any, as in `for key in extra: options[key] = extra[key]`.
+            name = self.of(key).text
+            if name != ANY_KEY:
+                self._update(owner, {name: evaluated})
+            elif isinstance(self.of(owner).value, dict):
+                self._update(owner, {ANY_KEY: Evaluated()})
 
     def _run_dict_update(self, call: SyntaxNode, *, is_certain: bool) -> None:
-        """Apply a call of `update` or `setdefault`. An update with something unknown makes the whole target unknown."""
+        """Apply a call that may change a dict: `update`, `setdefault`, or a function that gets it and more."""
         receiver, *nodes = call.children
-        if receiver.kind == "empty" or call.name not in ("update", "setdefault"):
-            return
-        owner = self.of(receiver).value
-        # Positional arguments are keyed by their index: "0", "1".
-        arguments = self.arguments(nodes)
-        if call.name == "setdefault":
+        merge = merge_of(call)
+        if merge and merge.is_method and merge.is_in_place:
+            self._update(receiver, self.merged_operands(nodes, merge), is_certain=is_certain)
+        elif call.name == "setdefault":
+            owner = self.of(receiver).value
+            # Positional arguments are keyed by their index: "0", "1".
+            arguments = self.arguments(nodes)
             if isinstance(owner, dict) and arguments and arguments.keys() == {"0", "1"}:
-                owner.setdefault(arguments["0"].text, arguments["1"] if is_certain else Evaluated())
-            return
-        new_entries = (arguments or {}).pop("0", Evaluated({})).value
-        if arguments is None or not isinstance(new_entries, dict):
-            self.assign(receiver, Evaluated())
-            return
-        # Updates of an object other than a known dict, such as `app.conf`, are kept as attributes.
-        target = owner if isinstance(owner, dict) else self.attributes
-        for key, evaluated in (arguments | new_entries).items():
-            target[key] = evaluated if is_certain else Evaluated()
+                is_absent = is_certain and ANY_KEY not in owner
+                owner.setdefault(arguments["0"].text, arguments["1"] if is_absent else Evaluated())
+        elif nodes[1:] and nodes[0].kind in ("name", "index") and isinstance(self.of(nodes[0]).value, dict):
+            self._update(nodes[0], {ANY_KEY: Evaluated()})
+
+    def _update(self, target: SyntaxNode, entries: dict[str, Evaluated], *, is_certain: bool = True) -> None:
+        entries = entries if is_certain else dict.fromkeys(entries, Evaluated())
+        owner = self.of(target).value
+        if target.kind == "call" and target.name in ("globals", "locals", "vars"):
+            self._bind_all(entries)
+        elif isinstance(owner, dict):
+            owner |= merged([owner, entries])
+        elif ANY_KEY in entries:
+            self.assign(target, Evaluated())
+        else:  # an object such as `app.conf`
+            self.attributes |= entries
 
     def calls(self, names: tuple[str, ...]) -> Iterator[tuple[SyntaxNode, Arguments]]:
         """Yield each call of a function whose dotted name ends with one of `names`, with its evaluated arguments."""
@@ -319,7 +351,7 @@ class Module(Script):
         values = []
         for assignment in self._production_assignments(holders):
             target, value = assignment.children
-            if _written_key(target).endswith(name):
+            if written_key(target).endswith(name):
                 values.append(self.of(value))
         return values or [Evaluated()]
 
@@ -351,11 +383,6 @@ def _leftmost_name(node: SyntaxNode) -> str:
 
 def _root_of_call(call: SyntaxNode) -> str:
     return call.name if call.children[0].kind == "empty" else _leftmost_name(call.children[0])
-
-
-def _written_key(node: SyntaxNode) -> str:
-    """Return `KEY` for each of `KEY`, `"KEY"`, `config.KEY` and `config["KEY"]`."""
-    return _written_key(node.children[-1]) if node.kind in ("index", "template") and node.children else node.name
 
 
 def _targets_of(node: SyntaxNode) -> list[str]:

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 
-from archlint.source_code.settings.expressions import Evaluated, Evaluator
+from archlint.source_code.settings.expressions import Evaluator
+from archlint.source_code.settings.values import Evaluated
 from archlint.source_code.syntax.nodes import EMPTY, SyntaxNode
 
 _MAX_SEARCHED = 5000

@@ -15,6 +15,9 @@ _AFTER_NAME = re.compile(
     r"""["']?[ \t]{0,40}(?:(?P<ASSIGNED>(?:: ?\w{1,20}[ \t]{0,40})?:?=(?![=>]))|(?P<KEY>:(?!:)|=>)"""
     r"|(?P<CALLED>\()|(?P<FOLLOWED>,))\s{0,80}"
 )
+_SPREAD = re.compile(r",\s{0,80}(?:\.\.\.|\*\*|\*:)")
+_MERGE_CALL = re.compile(r"[mM]erge\(\s{0,80}%?[\[{][^\]}]{0,400}\Z")
+_CHAINED_MERGE = re.compile(r"\s{0,80}(?:(?:\|> ?\w{1,20})?\.merge\b|\+ |<< )")
 _MAX_LENGTH = 4000
 
 
@@ -60,7 +63,18 @@ def mention_in_text(code: str, start: int, end: int) -> Mention:
         return Mention(start)
     form = Form[str(after.lastgroup)]
     span = (after.end(), expression_end(code, after.end(), "" if form is Form.CALLED else ",;\n"))
+    if _is_merged_over(code, start, span[1]):
+        return Mention(start, form, (), span)
     return Mention(start, form, tuple(_arguments(code[slice(*span)])), span)
+
+
+def _is_merged_over(code: str, start: int, end: int) -> bool:
+    """Return whether something is spread or merged after the entry in a span, as in `merge([size: 5], extra)`."""
+    closing = expression_end(code, end, "")
+    if _SPREAD.search(code, end, closing):
+        return True
+    is_first_operand = code.startswith(",", closing + 1) and _MERGE_CALL.search(code, max(start - 400, 0), start)
+    return bool(is_first_operand or _CHAINED_MERGE.match(code, closing + 1))
 
 
 def _arguments(code: str) -> Iterator[SyntaxNode]:

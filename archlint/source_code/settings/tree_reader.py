@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from functools import cache
 
 from tree_sitter import Node
 
+from archlint.source_code.settings.holders import Statement
 from archlint.source_code.settings.mentions import Form, Mention
 from archlint.source_code.syntax.lowering import field_of, last_name, text_of
 from archlint.source_code.syntax.nodes import SyntaxNode
 from archlint.source_code.syntax.whole_file import FileTree
 
 _ASSIGNMENTS = ("assign", "declare")
+_SCOPES = ("block", "class", "function", "callback", "try")
 
 
 class TreeReader:
@@ -20,6 +23,13 @@ class TreeReader:
         self._role = tree.lowering.role
         self._parts = tree.lowering.parts
         self._lower = tree.lowering.lower
+        self._statement = cache(lambda raw: Statement(self._lower(raw)))
+
+    def statement_at(self, offset: int) -> Statement:
+        """Return the innermost statement around an offset."""
+        token = self._tree.token_at(offset)
+        statements = (raw for raw in _outwards(token) if not raw.parent or self._role(raw.parent) in _SCOPES)
+        return self._statement(next(statements))
 
     def string_at(self, offset: int) -> tuple[int, int] | None:
         """Return the span of the string that has a character as text, or None. Interpolated code is not text."""
@@ -36,8 +46,13 @@ class TreeReader:
         token = self._tree.token_at(end - 1)
         name = self._whole_name(token)
         if given := self._destructured(start, name) or self._given(start, name, last_name(token)):
-            return given
+            return given._replace(is_default=self._is_parameter(name))
         return None if any(self._role(raw) in ("skip", "import") for raw in _outwards(token)) else Mention(start)
+
+    def _is_parameter(self, name: Node) -> bool:
+        """Return whether a name is a parameter, or an item of a pattern. Its value is then only a default."""
+        outer = name.parent.parent if name.parent else None
+        return outer is not None and outer.type.endswith(("parameters", "_pattern"))
 
     def _whole_name(self, raw: Node) -> Node:
         """Return the largest node that only names what a token does, such as `pool.size` or `options["size"]`."""

@@ -9,9 +9,10 @@ from archlint.source_code.syntax.modules import CodeDefinition
 from archlint.source_code.tracing.calls import is_call_named
 from archlint.source_code.tracing.conditions import ALWAYS, NEVER, Condition
 from archlint.source_code.tracing.simplifying import entry_of, simplified, without_overridden
-from archlint.source_code.tracing.terms import NOTHING, NULL, SELF, CodeLine, Term, property_name
+from archlint.source_code.tracing.spreads import entries_in, merge_of, merged_by
+from archlint.source_code.tracing.terms import LITERALS, NOTHING, NULL, SELF, CodeLine, Term, property_name
 from archlint.source_code.tracing.trace import CodeTrace, Step, is_error
-from archlint.source_code.vocabulary import has_verb, has_word, is_named, words_in
+from archlint.source_code.vocabulary import has_verb, has_word, is_named, plain, words_in
 
 Writes = list[tuple[Condition, Term]]
 """The values that a variable is given, each with the condition under which that happens."""
@@ -109,9 +110,38 @@ class TraceMemory:
             initial = self.choice(owner.condition, *(self.member(part, name, place) for part in owner.parts))
         elif owner is SELF:
             initial = self.term("name", name, (), place)
+        elif self._is_merged(owner) and entry_of(owner, name):
+            return self._merged_member(owner, name, place)
         else:
             initial = entry_of(owner, name) or simplified(self.term("member", name, (owner,), place))
         return self.value_of(self._members.get((owner.identity, property_name(name)), []), initial)
+
+    def _is_merged(self, owner: Term) -> bool:
+        if owner.kind != "collection":
+            return False
+        changes = self.trace.changes.get(owner.identity, ())
+        return any(part.kind == "spread" for part in owner.parts) or any(map(merged_by, changes))
+
+    def _merged_member(self, owner: Term, name: str, place: CodeLine) -> Term:
+        """Return a mapping's last entry of a name. `{size: 5, ...extra}.size` is the same as `extra.size or 5`."""
+        writes: Writes = []
+        for condition, entry in entries_in(owner, self.trace):
+            if entry.kind == "pair" and plain(entry.label) == plain(name):
+                writes.append((condition, entry.parts[1]))
+            elif entry.kind != "pair" and writes:
+                override = self.member(entry, name, place)
+                writes.append((self._conditions.both(condition, self.trace.truth(override)), override))
+        return self.value_of(writes, entry_of(owner, name) or NULL)
+
+    def with_overrides(self, arguments: Sequence[Term], names: Sequence[str]) -> list[Term]:
+        """Return a call's arguments, of which those with these names have what the later spreads may give them."""
+        mapping = Term("collection", parts=(term for term in arguments if term.kind in ("pair", "spread")))
+        return [
+            self.term("pair", "", (term.parts[0], self.member(mapping, term.label, term.place)), term.place)
+            if term.kind == "pair" and term.label in names
+            else term
+            for term in arguments
+        ]
 
     def store(self, owner: Term, key: Term, value: Term, place: CodeLine) -> None:
         if key.kind == "text":
@@ -132,18 +162,34 @@ class TraceMemory:
                 if is_initial_state(value) or (instance is SELF and value.kind == "input" and not value.parts):
                     del self._members[identity, name]
 
-    def items(self, terms: Iterable[Term]) -> list[Term]:
+    def items(self, terms: Iterable[Term], *, may_repeat_keys: bool = True) -> list[Term]:
         """Return the items of a literal or a call, with each spread of an unchanged literal replaced by its items."""
         items: list[Term] = []
         for term in terms:
             source = term.parts[0] if term.kind == "spread" and term.parts else NOTHING
             is_literal = source.kind == "collection" and source.identity not in self.trace.changes
             items += source.parts if is_literal and len(source.parts) < _MAX_SPREAD_ITEMS else [term]
+        if may_repeat_keys:
+            self.trace.overriding.update(item for item in items if item.kind == "spread")
         return without_overridden(items)
 
-    def merged(self, operands: Sequence[Term], place: CodeLine) -> Term:
-        spreads = (term if term.kind in ("pair", "spread") else Term("spread", "", [term]) for term in operands)
-        return self.term("collection", "", self.items(spreads), place)
+    def merged(self, operands: Sequence[Term], place: CodeLine, *, is_deep: bool = False) -> Term:
+        """Return one mapping with the entries of all operands. The last one wins."""
+        items: list[Term] = []
+        for term in operands:
+            added = self.items([term if term.kind in ("pair", "spread") else Term("spread", "", [term])])
+            items += [self._with_nested(items, item) for item in added] if is_deep else added
+        return self.term("collection", "", without_overridden(items), place)
+
+    def _with_nested(self, earlier: Sequence[Term], item: Term) -> Term:
+        """Return an entry of a recursive merge, which keeps what an earlier mapping under its key has."""
+        if item.kind != "pair" or item.parts[1].kind in LITERALS:
+            return item
+        old = entry_of(Term("collection", parts=reversed(earlier)), item.label)
+        if old is None or old.kind != "collection":
+            return item
+        nested = self.merged([old, item.parts[1]], item.place, is_deep=True)
+        return self.term("pair", "", (item.parts[0], nested), old.place)
 
     def add_step(self, term: Term, owner: Term = NOTHING, *, is_statement: bool = False) -> Step:
         step = Step(term, owner, self.path, len(self.trace.steps), is_statement)
@@ -152,7 +198,9 @@ class TraceMemory:
 
     def add_call(self, call: Term, *, is_statement: bool) -> None:
         """Record a call into unknown code, and the object that it may change."""
-        if call.arguments and is_call_named("sets first argument", call):
+        merge = merge_of(call)
+        is_merged_into = merge is not None and merge.is_in_place and not merge.is_method
+        if call.arguments and (is_merged_into or is_call_named("sets first argument", call)):
             self._add_change(self.add_step(call, call.arguments[0]))
             return
         step = self.add_step(call, call.receiver, is_statement=is_statement)
@@ -173,6 +221,8 @@ def may_change_receiver(call: Term) -> bool:
     is_class = call.receiver.kind == "name" and call.receiver.name[:1].isupper()
     if call.kind != "call" or is_class or (is_named("copies", call.name) and not call.name.endswith("!")):
         return False
+    if call.name.endswith("!") and is_named("merges", call.name):
+        return True
     if is_named("sets a deadline", call.name) or (is_named("key setter", call.name) and call.arguments):
         return True
     if has_verb("writes", call.name) and call.receiver.kind not in ("collection", "new"):

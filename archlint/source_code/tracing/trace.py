@@ -69,6 +69,8 @@ class CodeTrace:
         """The statements that the grammar rejects, and that the trace therefore leaves out."""
         self.arguments: set[Term] = set()
         """What is passed to the followed functions, also as a field of a literal."""
+        self.overriding: set[Term] = set()
+        """The spreads that may replace the entries before them. In Python's `f(a=1, **b)`, a second `a` is an error."""
         self.awaited: set[Term] = set()
         self.unresolved: dict[Term, NameUse] = {}
         self.changes: dict[object, list[Step]] = defaultdict(list)

@@ -8,6 +8,7 @@ from contextlib import contextmanager
 
 from archlint.records import dataclass
 from archlint.source_code.budget import TRACE_STEPS, limited_to
+from archlint.source_code.merges import merge_named
 from archlint.source_code.syntax.codebase import Codebase, NameUse
 from archlint.source_code.syntax.modules import CodeDefinition, ParsedModule
 from archlint.source_code.syntax.nodes import EMPTY, YIELD, SyntaxNode, UnverifiableError
@@ -17,6 +18,7 @@ from archlint.source_code.tracing.control_flow import ControlFlow
 from archlint.source_code.tracing.memory import CallFrame, is_initial_state
 from archlint.source_code.tracing.parameters import matched_arguments, names_in_base, parameter_name
 from archlint.source_code.tracing.simplifying import operands_of, simplified, template
+from archlint.source_code.tracing.spreads import merge_of
 from archlint.source_code.tracing.terms import NOTHING, NULL, SELF, SETUP, Term
 from archlint.source_code.tracing.trace import CodeTrace, Step
 from archlint.source_code.vocabulary import has_verb, has_word, is_named
@@ -245,7 +247,7 @@ class Tracer(ControlFlow):
                 first = self.short_circuit(node.name, first, other)
             return first
         operands = [first, *map(self.visit, others)]
-        if node.name in ("|", "+") and any(operand.kind == "collection" for operand in operands):
+        if node.name in ("|", "+") and any(map(_may_be_literal, operands)):
             # PHP's `+` keeps the entries on its left.
             return self.memory.merged(operands[:: -1 if node.name == "+" else 1], self.place(node))
         value = simplified(self.term("operation", node, *operands, name=node.name))
@@ -318,7 +320,8 @@ class Tracer(ControlFlow):
     def _visit_call(self, node: SyntaxNode) -> Term:
         is_statement = node is self.statement
         receiver = self.visit(node.children[0])
-        arguments = self.memory.items(map(self.visit, node.children[1:]))
+        may_repeat_keys = not self.frame.has_trait("unique-keywords")
+        arguments = self.memory.items(map(self.visit, node.children[1:]), may_repeat_keys=may_repeat_keys)
         closure = self._callee(node, receiver, len(arguments)) if node.kind == "call" else None
         if closure and self._can_invoke(closure):
             is_extension = closure.frame.definition.is_extension and receiver is not NOTHING
@@ -328,8 +331,8 @@ class Tracer(ControlFlow):
             receiver = client
             name = name if has_verb("http", name) else "request"
         call = self._unknown_call(node, name, receiver, arguments)
-        if is_call_named("merges", call) and not is_statement and not name.endswith("!"):
-            return self.memory.merged(operands_of(call), call.place)
+        if merged := self._merged(call, is_statement=is_statement):
+            return merged
         if receiver.kind == "collection" and name in ("get", "fetch") and [term.kind for term in arguments] == ["text"]:
             return self.memory.member(receiver, arguments[0].name, call.place)
         if (simple := simplified(call)) is not call:
@@ -340,6 +343,19 @@ class Tracer(ControlFlow):
         return self._record(call, node, is_statement=is_statement)
 
     _visit_new = _visit_call
+
+    def _merged(self, call: Term, *, is_statement: bool) -> Term | None:
+        """Return the mapping that a merge returns, or None if the call is none, or is made for its effect."""
+        merge = merge_of(call)
+        if merge is None or (merge.is_in_place and merge.is_method):
+            return None
+        # A last statement may be the result.
+        if is_statement and not (self.frame.has_trait("implicit-return") and call.receiver.kind == "collection"):
+            return None
+        if merge.is_in_place and call.arguments and call.arguments[0] in self.trace.variables:
+            self.memory.add_call(call, is_statement=False)
+        operands = call.parts if merge.is_method and self.frame.has_trait("bare-calls") else operands_of(call)
+        return self.memory.merged(operands[:: -1 if merge.first_wins else 1], call.place, is_deep=merge.is_deep)
 
     def _callable_client(self, node: SyntaxNode) -> Term | None:
         """Return the client that is called like a function, as one from `got.extend` or `partial` is, or None."""
@@ -423,6 +439,8 @@ class Tracer(ControlFlow):
             for argument in arguments
             for term in argument.walk(lambda outer: outer.parts if outer.kind in _OPTIONS else ())
         )
+        if not self.trace.overriding.isdisjoint(arguments):
+            arguments = self.memory.with_overrides(arguments, list(map(parameter_name, parameters)))
         for parameter, argument in zip(parameters, matched_arguments(parameters, arguments), strict=True):
             default = parameter.children[1] if parameter.kind == "assign" else None
             self.bind(parameter, argument or (self.visit(default) if default else NULL))
@@ -466,10 +484,16 @@ class Tracer(ControlFlow):
         return Term("callback", "", [result, *items], call.place)
 
 
+def _may_be_literal(term: Term) -> bool:
+    return any(part.kind == "collection" for part in (term.parts if term.kind == "choice" else [term]))
+
+
 def _statements_changing(variable: CodeDefinition) -> Iterator[CodeDefinition]:
     """Yield the top-level statements that assign to a variable or call it, except those that register handlers."""
-    pattern = re.compile(rf"^\s*\$?{variable.name}\s*(?:[.\[]|->|[-+*]?=)", re.MULTILINE)
+    pattern = re.compile(rf"^\s*\$?{variable.name}\s*(?:[.\[]|->|[-+*|]?=)", re.MULTILINE)
+    merging = re.compile(rf"^\s*(?:([\w$]+)\.)?(\w+)\(\s*\$?{variable.name}\s*,", re.MULTILINE)
     for statement in variable.module.by_name.get("", ()):
-        is_change = statement.owner == variable.owner and pattern.search(statement.text)
+        is_merged_into = any(merge_named(call[2], call[1]) for call in merging.finditer(statement.text))
+        is_change = statement.owner == variable.owner and (is_merged_into or pattern.search(statement.text))
         if is_change and all(node.kind != "function" for node in statement.node.walk()):
             yield statement

@@ -20,6 +20,7 @@ from archlint.production.programs import Value
 from archlint.records import replace
 from archlint.source_code.settings.mentions import Form
 from archlint.source_code.settings.text_reader import expression_end
+from archlint.source_code.settings.values import is_open
 from archlint.source_code.syntax.nodes import SyntaxNode
 
 _LIST_FACTORY = re.compile(r"|of|singleton|\w{0,20}(?:List|Set|Of)")
@@ -46,7 +47,7 @@ def _route_finder(
 def _python_call_sites(use: LibraryUse) -> Iterator[LibraryUse]:
     """Yield a use for each Python call of the library that has a URL, or a secret one, among its arguments."""
     for text, site, call_arguments in constructor_sites(use):
-        arguments = call_arguments or {}
+        arguments = {} if is_open(call_arguments) else call_arguments or {}
         # Positional arguments are keyed by their index.
         candidates = [value for key in ("url", "base_url", "0", "1") if (value := value_at(arguments, key, site))]
         urls = [value for value in candidates if "://" in value.text]

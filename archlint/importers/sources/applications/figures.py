@@ -18,7 +18,7 @@ from archlint.manifest.origins import COMMON
 from archlint.production.parts import Origin
 from archlint.production.programs import Value
 from archlint.records import dataclass
-from archlint.source_code.settings.expressions import CORES
+from archlint.source_code.settings.values import CORES
 
 READERS = {
     "flags": "plain.flags",

@@ -10,7 +10,8 @@ from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import UNKNOWN_TEXT, Origin
 from archlint.production.programs import Environment, Value
 from archlint.records import dataclass
-from archlint.source_code.settings.expressions import CORES, arithmetic
+from archlint.source_code.settings.expressions import arithmetic
+from archlint.source_code.settings.values import CORES
 
 _TOKEN = re.compile(
     r"""\\\r?\n|#.*|<<-?[ ]?["']?(?P<heredoc>\w++)["']?|(?P<redirect>\d?[<>]{1,2}&?[ ]?[^\s;|&]*+|&>[ ]?\S*+)"""

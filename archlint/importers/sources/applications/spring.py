@@ -15,9 +15,9 @@ from archlint.knowledge.libraries.building import languages
 from archlint.production.parts import UNKNOWN_TEXT
 from archlint.production.programs import Value
 from archlint.records import replace
-from archlint.source_code.settings.expressions import Evaluated, Name
 from archlint.source_code.settings.mentions import Form
 from archlint.source_code.settings.text_reader import expression_end
+from archlint.source_code.settings.values import Evaluated, Name
 
 _INTERFACE = re.compile(r"\binterface\s{1,9}(\w{1,120})")
 _RETRYERS = ("Retryer.Default", "DefaultRetryer")

@@ -1,8 +1,10 @@
 """Settings are read from code as its language means them, whatever its comments, strings and layout are."""
 
 import json
+from pathlib import Path
 
 import pytest
+import yaml
 
 from archlint.importers.sources.applications import settings_to_fields
 from archlint.importers.sources.applications.application import LibraryUse
@@ -104,6 +106,7 @@ def test_comments_and_newer_syntax_change_no_value_of_any_library(library, edit,
 
 
 UNSET = "unset"
+SIZES = ("max", "maxPoolSize", "pool_size", "max.poll.records")
 POOL = "new Pool({ max: %s })"
 ENGINE = "create_engine(url, pool_size=%s)"
 HIKARI = "class A { void f() { c.setMaximumPoolSize(%s); } }"
@@ -163,6 +166,32 @@ def test_a_setting_has_the_value_that_its_language_gives_it(library, path, code,
     values = values_of(use_in(LIBRARIES[library], {path: code}))
     numbers = (text for (_, name), text in values.items() if name not in ("0", "poolclass"))
     assert next(numbers, UNSET) == expected
+
+
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize(
+    ("library", "path", "expected", "code"),
+    yaml.safe_load(Path(__file__).with_name("merged_settings.yaml").read_text("utf-8")),
+)
+def test_a_later_spread_or_merge_decides_a_setting(library, path, expected, code, use_in):
+    values = values_of(use_in(LIBRARIES[library], {path: code}))
+    size = next(setting.name for setting in LIBRARIES[library].settings if set(setting.keys) & set(SIZES))
+    assert next((text for (_, name), text in values.items() if name == size), UNSET) == expected
+
+
+@pytest.mark.parametrize(
+    ("statement", "tuned", "expected"),
+    [
+        ("from tuned import *", "N = 50", "50"),
+        ("from tuned import *", "M = 50", "4"),
+        ("from tuned import *", "from vendor import *", None),
+        ("if is_big():\n  from tuned import *", "N = 50", None),
+        ("if is_big():\n  from tuned import *", "M = 50", "4"),
+    ],
+)
+def test_a_later_import_of_all_names_decides_a_setting(statement, tuned, expected, use_in):
+    files = {"a.py": f"N = 4\n{statement}\n{ENGINE % 'N'}", "tuned.py": tuned}
+    assert values_of(use_in(LIBRARIES["sqlalchemy"], files))["python-call", "pool_size"] == expected
 
 
 def test_a_position_counts_characters(use_in):

@@ -20,8 +20,8 @@ from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import UNKNOWN
 from archlint.production.programs import Value
 from archlint.source_code.settings.code_text import CodeText
-from archlint.source_code.settings.expressions import Evaluated, Name
 from archlint.source_code.settings.python_modules import Arguments, Module, Modules
+from archlint.source_code.settings.values import ANY_KEY, Evaluated, Name, entry_at, is_open, merged
 
 _CONFIGURES_CELERY = (".conf.update(", ".config_from_object(", ".config_from_envvar(")
 """A call of one of these that was not evaluated may set anything."""
@@ -71,7 +71,7 @@ def modules_of(application: Application) -> Modules:
 def value_at(names: Mapping[str, Evaluated], key: str, use: LibraryUse) -> Value | None:
     """Return the value at a dotted path of keys in nested dicts, or None. A key may itself contain dots."""
     first, _, rest = key.partition(".")
-    evaluated = names.get(key) or names.get(first)
+    evaluated = names.get(key) or names.get(first) or names.get(ANY_KEY)
     if evaluated is None:
         return None
     origin = evaluated.origin or use.origin
@@ -145,7 +145,8 @@ def call(use: LibraryUse) -> Lookup:
 def django(use: LibraryUse) -> Lookup:
     """Return a lookup of settings in Django's settings module.
 
-    An option that cannot be evaluated keeps its default, unless its key is quoted somewhere in the source.
+    An option that cannot be evaluated keeps its default, unless its key is quoted somewhere in the source, or
+    something unknown is merged into a dict around it.
     """
     module = modules_of(use.application).django_settings
 
@@ -154,9 +155,17 @@ def django(use: LibraryUse) -> Lookup:
         code = use.application.code
         word = key.rpartition(".")[2]
         is_unknown_option = value is not None and not value.is_known and not word.isupper()
-        return None if is_unknown_option and code and not code.having((f'"{word}"', f"'{word}'")) else value
+        if not is_unknown_option or module is None or _is_in_open_dict(module.names, key):
+            return value
+        return None if code and not code.having((f'"{word}"', f"'{word}'")) else value
 
     return by_key(use, value_of_key)
+
+
+def _is_in_open_dict(names: Mapping[str, Evaluated], key: str) -> bool:
+    path = key.split(".")
+    parents = (entry_at(Evaluated(names), path[:length]) for length in range(1, len(path)))
+    return any(parent and is_open(parent.value) for parent in parents)
 
 
 def celery(use: LibraryUse) -> Lookup:
@@ -175,7 +184,7 @@ def celery(use: LibraryUse) -> Lookup:
         object_settings = _celery_config_object(arguments or {}, modules)
         if object_settings is None:
             return unknown_lookup(use)
-        settings |= object_settings
+        settings = merged([settings, object_settings])
     settings |= {name.lower().removeprefix("celery_"): evaluated for name, evaluated in module.attributes.items()}
     written_calls = (
         sum(text.code.count(word) for word in _CONFIGURES_CELERY for text in code.having((word,))) if code else 0
@@ -222,7 +231,7 @@ def _settings_of_longest_task(use: LibraryUse, names: Mapping[str, Evaluated]) -
     late_tasks = []
     for text in application.code.having(("time_limit", "acks_late")):
         for _, arguments in modules_of(application).of(text).calls(("task", "shared_task")):
-            if not arguments:
+            if not arguments or is_open(arguments):
                 continue
             acks_late = arguments.get("acks_late") or names.get("task_acks_late", Evaluated())
             time_limit = arguments.get("time_limit") or names.get("task_time_limit", Evaluated())

@@ -17,9 +17,10 @@ from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import UNKNOWN_TEXT, Part, SourceError
 from archlint.production.programs import Environment, Value
 from archlint.source_code.settings.code_text import statements_of
-from archlint.source_code.settings.expressions import Evaluated, Evaluator
+from archlint.source_code.settings.expressions import Evaluator
 from archlint.source_code.settings.scripts import Script
 from archlint.source_code.settings.text_reader import parse_expression
+from archlint.source_code.settings.values import Evaluated
 from archlint.source_code.syntax.nodes import SyntaxNode
 
 _TAG = re.compile(r"<%(=?)-?([^\n]{0,500}?)-?%>")

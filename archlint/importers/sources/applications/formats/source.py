@@ -4,22 +4,26 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
+from functools import cache
 
 from archlint.importers.sources.applications.application import LibraryUse
 from archlint.importers.sources.applications.formats.lookups import Lookup, by_key, common_value
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT
 from archlint.production.programs import Value
-from archlint.source_code.settings.expressions import Evaluated, Evaluator, Name, Seconds
+from archlint.source_code.settings.expressions import Evaluator
+from archlint.source_code.settings.holders import has_merge, may_merge
 from archlint.source_code.settings.mentions import Form, Mention
+from archlint.source_code.settings.overrides import Overrides
 from archlint.source_code.settings.text_reader import parse_expression
+from archlint.source_code.settings.values import Evaluated, Name, Seconds, is_open
 from archlint.source_code.syntax.nodes import EMPTY, SyntaxNode
 
 _SETTINGS_NAME = re.compile(r"conf|cfg|setting|env|const", re.IGNORECASE)
 _GO_TAGS = r'[ \t]{1,80}[\w.]{1,40}[ \t]{1,80}`[^`\n]{0,200}env(?:config)?:"(\w{1,80})[^`\n]{0,200}`'
 _TAGGED_DEFAULT = re.compile(r'[dD]efault:"([^"]{1,40})"')
 _ENVIRONMENTS = ("development", "dev", "local", "test", "ci", "staging", "production")
-_LOADS_MORE = re.compile(r"Unmarshal|Decode\(|[mM]erge\w{0,9}\(|Object\.assign|viper\.|flag\.|\.\.\.\w")
+_LOADS_MORE = re.compile(r"Unmarshal|Decode\(|[mM]erge\w{0,9}\(|Object\.assign|viper\.|flag\.|\.\.\.[\w(]|[ ,{(]\*\*\w")
 """In a configuration file that has one of these, an assigned value may be only a default."""
 _LITERAL = re.compile("[:{]")
 """A sign of options, a function or an address that is written in the call itself."""
@@ -43,10 +47,26 @@ class FileConstants(Evaluator):
         if not values and name.isupper():  # a constant may be in a configuration file instead
             values = [value for text in self._config_files_with(name) for value in _assigned_to_variable(text, name)]
         evaluated = self._evaluate_if_single(values)
+        if isinstance(evaluated.value, dict):
+            evaluated = self._after_changes(name, evaluated)
         # An unknown `config` stays a name, so that `config.max` can still be looked up.
-        if values and (evaluated.value is not UNKNOWN or not _SETTINGS_NAME.search(name)):
+        is_unknown = evaluated.value is UNKNOWN or is_open(evaluated.value)
+        if values and not (is_unknown and _SETTINGS_NAME.search(name)):
             self.names[name] = evaluated
         return self.names[name]
+
+    def _after_changes(self, name: str, mapping: Evaluated) -> Evaluated:
+        """Return a variable's mapping, in which the entries that a caller or another statement may set are unknown."""
+        if any(mention.is_default for mention in self._text.mentions(name)):
+            return Evaluated()
+        return Overrides(self, self._text).changed(mapping, name)
+
+    def at_place(self, node: SyntaxNode, key: SyntaxNode) -> Evaluated:
+        """Evaluate a node. An entry that is written in this file gets the origin of its key."""
+        evaluated = self.of(node)
+        is_here = node.kind == "pair" and key.name and self._text.text.startswith(key.name, key.start)
+        origin = self._text.origin(key.start, key.start + len(key.name)) if is_here else self.at
+        return Evaluated(evaluated.value, evaluated.origin or origin)
 
     def member(self, owner: Name, name: str) -> Evaluated:
         """Evaluate a name such as `config.pool.max` from the only place in configuration code that sets `max`."""
@@ -117,8 +137,11 @@ def _is_object(mention: Mention) -> bool:
     return _first_value(mention).name == "{"
 
 
-def _value_of(use: LibraryUse, text: Text, key: str, mention: Mention) -> Value:
-    """Return the value that a mention gives to a key. It is unknown where the key is only used."""
+def _value_of(use: LibraryUse, text: Text, key: str, mention: Mention, *, is_passed: bool = False) -> Value:
+    """Return the value that a mention gives to a key. It is unknown where the key is only used.
+
+    If its mapping `is_passed` to a constructor as it is, the copies of that mapping don't matter.
+    """
     evaluator = FileConstants(use, text)
     origin = text.origin(mention.start, mention.start + len(key))
     evaluator.at = origin
@@ -126,6 +149,8 @@ def _value_of(use: LibraryUse, text: Text, key: str, mention: Mention) -> Value:
     has_several = mention.form is Form.CALLED and len(mention.values) > 1
     is_list = has_several and not any(node.kind == "function" for value in mention.values for node in value.walk())
     value = evaluator.of_all(mention.values) if is_list else evaluator.of(_first_value(mention))
+    overrides = Overrides(evaluator, text, (*use.library.used, *use.library.constructors))
+    value = overrides.applied_to(mention, key, value, follows_copies=not is_passed)
     # An unresolved name is normally unknown, but one such as `exponentialDelay` is itself the value.
     name = value.value.dotted if isinstance(value.value, Name) else ""
     is_backoff_name = name != key and name.lower().endswith(("delay", "exponential"))
@@ -145,9 +170,10 @@ def _constructor_calls(use: LibraryUse, text: Text) -> Iterator[Mention]:
 
 def source(use: LibraryUse) -> Lookup:
     """Return a lookup of settings in source code: around the library's constructors, or anywhere if it has none."""
-    if use.library.constructors:
-        return by_key(use, lambda key: _value_near_constructors(use, key))
-    return by_key(use, lambda key: _value_anywhere(use, key))
+    value_of_key = _value_near_constructors if use.library.constructors else _value_anywhere
+    written = by_key(use, lambda key: value_of_key(use, key))
+    in_open_options = cache(lambda: _value_in_open_options(use))
+    return lambda setting: written(setting) or (in_open_options() if setting.keys else None)
 
 
 def _client_files_with(use: LibraryUse, words: tuple[str, ...]) -> list[Text]:
@@ -169,6 +195,23 @@ def _value_anywhere(use: LibraryUse, key: str) -> Value | None:
     return Value(UNKNOWN_TEXT, mentions[0].origin()) if mentions else None
 
 
+def _value_in_open_options(use: LibraryUse) -> Value | None:
+    """Return an unknown value if a client is created with options that spread something unknown, or else None."""
+    for word in use.library.used:
+        for text in _client_files_with(use, (word,)):
+            calls = (mention for mention in text.mentions(word.rstrip("(")) if mention.form is Form.CALLED)
+            for call in calls:
+                if any(_is_open_argument(FileConstants(use, text), argument) for argument in call.values):
+                    return Value(UNKNOWN_TEXT, text.origin(call.start))
+    return None
+
+
+def _is_open_argument(evaluator: FileConstants, argument: SyntaxNode) -> bool:
+    value = evaluator.of(argument).value
+    is_only_spreads = value is UNKNOWN and (argument.name == "{" or may_merge(argument))
+    return is_open(value) or (is_only_spreads and has_merge(argument))
+
+
 def _value_near_constructors(use: LibraryUse, key: str) -> Value | None:
     """Return a key's value from assignments such as `pool.maxSize = 5`, or else from the constructors' arguments."""
     texts = _client_files_with(use, use.library.constructors)
@@ -186,12 +229,16 @@ def _value_near_constructors(use: LibraryUse, key: str) -> Value | None:
 
 def _value_in_arguments(use: LibraryUse, key: str, text: Text, call: Mention) -> Value | None:
     """Return a key's value in a constructor's arguments, or in the options object that they name, or None."""
-    value = common_value(_value_of(use, text, key, mention) for mention in text.mentions(key, call.span))
+    is_passed = call.form is not Form.KEY
+    mentions = text.mentions(key, call.span)
+    value = common_value(_value_of(use, text, key, mention, is_passed=is_passed) for mention in mentions)
     if value is not None:
         return value
     start, end = call.span
     start += text.code.startswith(("(", "{"), start)
-    is_spread = any(node.kind == "spread" for argument in call.values for node in argument.walk())
+    is_spread = any(map(has_merge, call.values))
+    if not is_spread and call.form in (Form.KEY, Form.ASSIGNED):  # `{pool: {min: 1}, ...extra}`
+        is_spread = Overrides(FileConstants(use, text), text).may_add(call, key)
     is_variable = bool(call.values) and not _LITERAL.search(text.code, call.span[0], end)
     passes_only_client = use.library.calls == "named" and call.form is Form.CALLED and len(call.values) == 1
     if not is_spread and (not is_variable or passes_only_client):  # axiosRetry(client)
