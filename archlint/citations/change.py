@@ -21,6 +21,7 @@ from archlint.citations.references import References
 from archlint.citations.related import (
     definitions_of,
     inputs_of,
+    is_reexported_to,
     may_refer_to,
     may_share_constant,
     names_near_edits,
@@ -148,7 +149,8 @@ class CodeChange:
         others = (side(path) for path in paths for side in (self.before, self.after))
         pairs = product(own, others)
         linked = (other.path for mine, other in pairs if may_refer_to(mine, other) or may_refer_to(other, mine))
-        return frozenset((*linked, *self._possible_destinations(file, paths)))
+        reexported = (path for path in paths if is_reexported_to(file, self.before(path), self.before))
+        return frozenset((*linked, *reexported, *self._possible_destinations(file, paths)))
 
     def _possible_destinations(self, file: CodeFile, paths: Sequence[str]) -> Sequence[str]:
         """Return the paths that the change may move code of this file to."""

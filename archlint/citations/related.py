@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import lru_cache
 
 from archlint.citations.numbers import DeclaredNumber, shows
@@ -90,6 +90,19 @@ def may_refer_to(file: CodeFile, other: CodeFile) -> bool:
     module = folder.rpartition("/")[2] if is_package or stem in ("index", "__init__") else stem
     text = _plain_text(file)
     return any(word.lower().replace("_", "") in text for word in (module, *_classes_in(other)))
+
+
+def is_reexported_to(file: CodeFile, other: CodeFile, files: Callable[[str], CodeFile]) -> bool:
+    """Return whether a source file mentions a package, whose index file mentions another source file in it."""
+    name = {"python": "__init__", "javascript": "index"}.get(other.language.name)
+    folders = other.path.split("/")[:-1] if name else []
+    for depth in range(len(folders), 0, -1):
+        if re.search(rf"\b{re.escape(folders[depth - 1])}(?:[\"']|/index| import |\r?\n| as )", file.text):
+            stem = "/".join((*folders[:depth], str(name)))
+            step = other.path.split("/")[depth].partition(".")[0]
+            if any(step in files(f"{stem}.{suffix}").text for suffix in other.language.suffixes):
+                return True
+    return False
 
 
 @lru_cache(maxsize=256)

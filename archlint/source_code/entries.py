@@ -24,6 +24,7 @@ def users_of(definition: CodeDefinition, codebase: Codebase, paths: Iterable[str
                 yield other
     # A statement such as `session.headers.update(...)` changes the variable that it starts with.
     name = definition.name or re.split(r"\W", definition.text.lstrip("$"))[0]
+    yield from _users_under_other_names(definition, codebase, paths)
     if not name or name not in module.by_name:
         return
     name = definition.owner if definition.is_constructor else name
@@ -32,6 +33,17 @@ def users_of(definition: CodeDefinition, codebase: Codebase, paths: Iterable[str
         for other in other_module.mentioning(name) if other_module else ():
             if other is not definition and not other.text.startswith("module.exports"):
                 yield other
+
+
+def _users_under_other_names(
+    definition: CodeDefinition, codebase: Codebase, paths: Iterable[str]
+) -> Iterator[CodeDefinition]:
+    """Yield the definitions in other files that mention a name under which those import it."""
+    if definition.owner or "exports" not in definition.module.grammar.traits:
+        return
+    for module in filter(None, map(codebase.module, sorted(set(paths) - {definition.module.path}))):
+        for alias in sorted(codebase.names_for(definition, module) - {definition.name}):
+            yield from module.mentioning(alias)
 
 
 def counterpart(old: CodeDefinition, before: Codebase, after: Codebase, paths: Iterable[str]) -> CodeDefinition | None:

@@ -75,7 +75,8 @@ def _cuts(module: ParsedModule, lines: range) -> Iterator[str]:
     start = sum(len(row) + 1 for row in rows[: lines.start]) + len(cited) - len(cited.lstrip())
     end = start + len(cited.strip())
     ranges = [(start, end)]
-    raw = module.root.descendant_for_byte_range(start, start + 1)
+    root = next((root for root in module.roots if start < root.end_byte), module.roots[-1])
+    raw = root.descendant_for_byte_range(start, start + 1)
     while raw and raw.parent:
         ranges.append((min(start, raw.start_byte), max(end, raw.end_byte)))
         raw = raw.parent

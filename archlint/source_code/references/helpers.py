@@ -34,10 +34,10 @@ def edited_helpers(cited: CitedCode) -> Iterator[ChangedReference]:
     """Yield each function or constant that provides the value, and each wrapper that now mentions it less often."""
     home = cited.home
     for old in cited.difference.removed:
-        aliases = _imported_as(old, home.module)
-        if old is home or not old.name or not (aliases or home.mentions(old.name)):
+        aliases = _imported_as(old, home.module) | cited.difference.before.names_for(old, home.module)
+        if old is home or not (aliases or home.mentions(old.name)):
             continue
-        names = {old.name, *aliases}
+        names = {old.name, *aliases} - {""}
         uses = [node for node in cited.providers if node.name in names]
         is_called = any(call.name in names for call in cited.calls)
         new = cited.successor(old) if uses or is_called else None

@@ -10,6 +10,7 @@ from functools import cache
 from archlint.knowledge.grammars import grammar_of
 from archlint.knowledge.languages import language_of
 from archlint.records import dataclass
+from archlint.source_code.syntax.exports import DEFAULT, ImportedName, exports_in
 from archlint.source_code.syntax.modules import CodeDefinition, ParsedModule, parsed_module
 from archlint.source_code.syntax.path_aliases import CONFIG_NAMES, PathAliases, aliased_paths, aliases_in
 from archlint.source_code.vocabulary import words_in
@@ -19,6 +20,8 @@ _SCRIPT_SUFFIX = re.compile(r"\.[cm]?[jt]sx?$")
 _MAX_DROPPED_FOLDERS = 3
 """An import's path may start with an alias or a module name, such as `example.org/team/shop`."""
 _MAX_SEARCHED_FILES = 200
+_MAX_REEXPORTS = 5
+_ALIAS = re.compile(r"[\w$.]{1,200}\s{0,9}[=:]\s{0,9}([A-Za-z_$][\w$]{0,200})")
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,6 +46,8 @@ class Codebase:
         self.module = cache(self._parse)
         self.resolve = cache(self._resolve)
         self.paths_for = cache(self._find_paths)
+        self.paths_of = cache(self._find_imported_paths)
+        self._exported = cache(self._find_exported)
         self._aliases_for = cache(self._find_aliases)
 
     def _parse(self, path: str) -> ParsedModule | None:
@@ -55,7 +60,9 @@ class Codebase:
         module = self.module(use.path)
         assert module is not None
         if own := _in_own_file(use, module):
-            return own
+            return self._behind_alias(own, _MAX_REEXPORTS)
+        if exported := self._through_exports(use, module, visible):
+            return exported
         name = _defined_name(use, module)
         for path in self._paths_to_search(use, name, module, visible):
             definitions = self._definitions_in_other_file(path, name, use)
@@ -67,6 +74,86 @@ class Codebase:
             if members := _reachable_without_import(use, module, definitions):
                 return members
         return ()
+
+    def _through_exports(
+        self, use: NameUse, module: ParsedModule, visible: frozenset[str] | None
+    ) -> Sequence[CodeDefinition]:
+        """Return the `visible` definitions behind `name` or `package.name`, if the first word is imported."""
+        imported = module.imports.get(use.qualifier or use.name)
+        if imported is None or "exports" not in module.grammar.traits or visible == {use.path}:
+            return ()
+        name = use.name if use.qualifier else _exported_name(imported)
+        paths = (
+            path for path in self.paths_of(module, imported) if visible is None or self._may_lead_to(path, visible)
+        )
+        definitions = next(filter(None, (self._exported(path, name, _MAX_REEXPORTS) for path in paths)), ())
+        return [found for found in definitions if visible is None or found.module.path in visible]
+
+    def _may_lead_to(self, path: str, targets: frozenset[str]) -> bool:
+        """Return whether a file is one of the targets, or may pass on their names. This spares parsing it."""
+        exports = exports_in(self.read(path))
+        is_index = posixpath.splitext(path)[0].endswith(_INDEX_FILES[1:])
+        has_reexports = bool(exports.whole) or any(source.path for source in exports.renamed.values())
+        return path in targets or is_index or has_reexports
+
+    def imported_definitions(self, module: ParsedModule, paths: frozenset[str]) -> dict[str, Sequence[CodeDefinition]]:
+        """Return the definitions behind each imported name of a file that may come from or through one of `paths`."""
+        names = (
+            name
+            for name, imported in module.imports.items()
+            if "exports" in module.grammar.traits
+            and any(self._may_lead_to(path, paths) for path in self.paths_of(module, imported))
+        )
+        return {name: self._through_exports(NameUse(module.path, "", "", name), module, None) for name in names}
+
+    def names_for(self, definition: CodeDefinition, module: ParsedModule) -> set[str]:
+        """Return the names under which a file imports a definition."""
+        imported = self.imported_definitions(module, frozenset({definition.module.path}))
+        return {name for name, found in imported.items() if definition in found}
+
+    def _find_exported(self, path: str, name: str, depth: int) -> Sequence[CodeDefinition]:
+        """Return what a file exports under a name. It may define that under another name, or import it."""
+        text = self.read(path)
+        exports = exports_in(text)
+        may_have_name = name in text or (name == DEFAULT and exports.default_line is not None)
+        module = self.module(path) if depth and (may_have_name or exports.whole) else None
+        if module is None:
+            return ()
+        source = exports.renamed.get(name, ImportedName("", name))
+        if source.path:
+            return self.imported(module, source, depth)
+        if local := self._in_module(module, source.name, depth):
+            return local
+        if name == DEFAULT and exports.default_line is not None:  # a function without a name
+            on_line = module.definitions_at(range(exports.default_line, exports.default_line + 1))
+            if functions := [found for found in on_line if found.is_function and not found.owner]:
+                return functions[:1]
+        whole = (source._replace(name=name) for source in reversed(exports.whole.values()))
+        return next(filter(None, (self.imported(module, source, depth) for source in whole)), ())
+
+    def _in_module(self, module: ParsedModule, name: str, depth: int) -> Sequence[CodeDefinition]:
+        """Return the definitions that a name means at the top of a file."""
+        if own := _outside_classes(module.by_name.get(name, [])):
+            return self._behind_alias(own, depth)
+        return self.imported(module, module.imports[name], depth) if name in module.imports else ()
+
+    def imported(
+        self, module: ParsedModule, source: ImportedName, depth: int = _MAX_REEXPORTS
+    ) -> Sequence[CodeDefinition]:
+        candidates = (self._exported(path, _exported_name(source), depth - 1) for path in self.paths_of(module, source))
+        return next(filter(None, candidates), ())
+
+    def _behind_alias(self, definitions: Sequence[CodeDefinition], depth: int) -> Sequence[CodeDefinition]:
+        """Return the function that `send = request` or `exports.send = request` names, or else the definitions."""
+        last = definitions[-1]
+        alias = None if last.is_function or last.owner or not depth else _ALIAS.fullmatch(last.text)
+        if alias is None:
+            return definitions
+        if alias[1] == last.name and definitions[:-1]:
+            return definitions[:-1]
+        return [
+            found for found in self._in_module(last.module, alias[1], depth - 1) if found.is_function
+        ] or definitions
 
     def _paths_to_search(
         self, use: NameUse, name: str, module: ParsedModule, visible: frozenset[str] | None
@@ -101,24 +188,34 @@ class Codebase:
 
     def _find_paths(self, module: ParsedModule, name: str) -> list[str]:
         """Return the existing files that may define an imported name, a package or a class."""
-        stems = dict.fromkeys(map(posixpath.normpath, self._stems_for(module, name)))
+        imported = module.imports.get(name)
+        return self.paths_of(module, imported) if imported else self._files_at(self._class_stems(module, name), module)
+
+    def _find_imported_paths(self, module: ParsedModule, imported: ImportedName) -> list[str]:
+        return self._files_at(self._stems_for(module, imported), module)
+
+    def _files_at(self, paths: Iterable[str], module: ParsedModule) -> list[str]:
+        """Return the existing files in a module's language for some paths without a suffix."""
+        stems = dict.fromkeys(map(posixpath.normpath, paths))
         if "shared-folder" in module.grammar.traits:
             return [path for stem in stems for path in self._sources_in(stem, module)]
         suffixes = language_of(module.path).suffixes
         files = (f"{stem}{index}.{suffix}" for stem in stems for index in _INDEX_FILES for suffix in suffixes)
         return [file for file in files if file in self.list_folder(file.rpartition("/")[0])]
 
-    def _stems_for(self, module: ParsedModule, name: str) -> Iterator[str]:
-        """Yield the paths without a suffix at which a name may be defined, the nearest first."""
-        folders = list(folders_above(module.path))
-        imported = module.imports.get(name)
-        if imported is None:
-            if "class-files" in module.grammar.traits and name[:1].isupper():
-                # Rails also loads classes from `lib` and from each folder of `app`.
-                folders += (path for folder in folders[:] for path in self.list_folder(posixpath.join(folder, "app")))
-                for folder in (*folders, posixpath.join(folders[0], "concerns"), "lib"):
-                    yield from (posixpath.join(folder, stem) for stem in (name, "_".join(words_in(name))))
+    def _class_stems(self, module: ParsedModule, name: str) -> Iterator[str]:
+        """Yield the paths without a suffix at which a class may be defined that needs no import, the nearest first."""
+        if "class-files" not in module.grammar.traits or not name[:1].isupper():
             return
+        folders = list(folders_above(module.path))
+        # Rails also loads classes from `lib` and from each folder of `app`.
+        folders += (path for folder in folders[:] for path in self.list_folder(posixpath.join(folder, "app")))
+        for folder in (*folders, posixpath.join(folders[0], "concerns"), "lib"):
+            yield from (posixpath.join(folder, stem) for stem in (name, "_".join(words_in(name))))
+
+    def _stems_for(self, module: ParsedModule, imported: ImportedName) -> Iterator[str]:
+        """Yield the paths without a suffix at which an imported name may be defined, the nearest first."""
+        folders = list(folders_above(module.path))
         if "path-aliases" in module.grammar.traits:
             aliased = aliased_paths(imported.path, self._aliases_for(module.path))
             yield from (_SCRIPT_SUFFIX.sub("", path) for path in aliased)
@@ -145,6 +242,10 @@ class Codebase:
     def _sources_in(self, folder: str, module: ParsedModule) -> Iterable[str]:
         paths = (path for path in self.list_folder(folder) if grammar_of(path) == module.grammar)
         return [path for path in paths if "_test." not in path][:_MAX_SEARCHED_FILES]
+
+
+def _exported_name(imported: ImportedName) -> str:
+    return DEFAULT if imported.is_default else imported.name
 
 
 def _is_global(module: ParsedModule) -> bool:

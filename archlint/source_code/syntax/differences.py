@@ -61,8 +61,19 @@ class CodeDifference:
             imports = head.imports if head else {}
             names.update(name for name, _ in module.imports.items() ^ imports.items())
             names.update(alias for alias, imported in module.imports.items() if imported.name in names)
+            names.update(self.edited_imports(module))
         users = self.users_of(names - {home.name}, home)
         return names | {"" if user.is_setup else user.name for user in users}
+
+    def edited_imports(self, module: ParsedModule) -> set[str]:
+        """Return the imported names of a file in the base whose definitions are edited, or are now other ones."""
+        others = self.paths - {module.path}
+        head = self.after.module(module.path) if others else None
+        if head is None:
+            return set()
+        old = self.before.imported_definitions(module, others)
+        new = self.after.imported_definitions(head, others)
+        return {name for name in old if _sources(old[name]) != _sources(new.get(name, ()))}
 
     def users_of(self, names: Collection[str], home: CodeDefinition) -> list[CodeDefinition]:
         """Return the base's definitions that mention these names, directly or through any other than `home`."""
@@ -79,6 +90,10 @@ class CodeDifference:
         """Return whether nothing changes in a definition, in what it uses, or in what uses it."""
         related = {"", home.name, *(user.name for user in self.users_of([home.name], home))}
         return self.is_local(home) and related.isdisjoint(self.affected_names(home))
+
+
+def _sources(definitions: Iterable[CodeDefinition]) -> list[str]:
+    return [definition.source for definition in definitions]
 
 
 def _is_only_formatted(definition: CodeDefinition, other: ParsedModule | None) -> bool:

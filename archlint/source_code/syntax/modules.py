@@ -11,13 +11,14 @@ from tree_sitter import Node
 from archlint.knowledge.grammars import Grammar, roles_of
 from archlint.records import NamedTuple
 from archlint.source_code.budget import spend
+from archlint.source_code.syntax.exports import DEFAULT, ImportedName, module_path
 from archlint.source_code.syntax.lowering import Lowering, error_lines, field_of, last_name, text_of
 from archlint.source_code.syntax.nodes import SyntaxNode, UnverifiableError
-from archlint.source_code.syntax.parsing import parse
+from archlint.source_code.syntax.parsing import parse_in_parts
 from archlint.source_code.syntax.tokens import statement_hashes, token_hashes
 from archlint.source_code.vocabulary import is_named, plain
 
-_REQUIRE = re.compile(r"""([^=]*)=\s*require\(["']([^"']+)["']\)$""")
+_REQUIRE = re.compile(r"""([^=]*)=\s*require\(["']([^"']+)["']\)(?:\.(\w{1,200}))?$""")
 _IMPORTED_NAME = re.compile(r"([\w.\\$*]+)(?:\s*(?:\bas\b|:)\s*([\w$]+))?")
 _IMPORT_KEYWORDS = re.compile(r"\b(?:import|from|static|type|function|const)\s|(?:#|//).*")
 _DEFINE = re.compile(r"""define\(\s*["'](\w+)["']""")
@@ -28,13 +29,6 @@ _REMEMBERED_FILES = 64
 _CHARACTERS_PER_STEP = 8
 _MAX_DEPTH = 50
 """A block or class that is nested deeper counts as one statement."""
-
-
-class ImportedName(NamedTuple):
-    """The `name` that is imported from the module or package at `path`, which has slashes and no suffix."""
-
-    path: str
-    name: str
 
 
 class DeclaredClass(NamedTuple):
@@ -151,9 +145,9 @@ class ParsedModule:
         self.classes: dict[str, DeclaredClass] = {}
         self._roles = roles_of(grammar)
         spend(len(text) // _CHARACTERS_PER_STEP)
-        self.root = parse(path, f"{text}\n".encode(errors="replace"), grammar)
-        self.error_lines = error_lines(self.root)
-        self.definitions = list(self._definitions_in(self.root, ""))
+        self.roots = parse_in_parts(path, f"{text}\n".encode(errors="replace"), grammar)
+        self.error_lines = [line for root in self.roots for line in error_lines(root)]
+        self.definitions = [found for root in self.roots for found in self._definitions_in(root, "")]
         self.mentioning = cache(self._find_mentions)
         self.by_name: dict[str, list[CodeDefinition]] = {}
         for definition in self.definitions:
@@ -186,6 +180,8 @@ class ParsedModule:
             role = self._roles.get(raw.type)
             if role == "import":
                 self._add_import(raw)
+                if raw.children and raw.children[-1].type == "wildcard_import":  # it may replace what is above it
+                    yield CodeDefinition(self, raw, owner, "")
             elif role in ("group", "block") and depth < _MAX_DEPTH:
                 yield from self._definitions_in(raw, owner, depth + 1)
             elif role == "class" and depth < _MAX_DEPTH:
@@ -218,7 +214,9 @@ class ParsedModule:
     def _variable(self, raw: Node, owner: str) -> Iterator[CodeDefinition]:
         text = text_of(raw)
         if required := _REQUIRE.match(text):
-            self._add_names(required[2], required[1])
+            names, path, member = required.groups()
+            is_one_member = member and "{" not in names
+            self._add_script_names(path, f"{{{member} as {names}}}" if is_one_member else names)
         elif "=" in text:
             parts = self.lowering.parts(raw)
             target = text_of(field_of(raw, "left", "name", "property") or parts[0])
@@ -245,17 +243,22 @@ class ParsedModule:
         source = text_of(field_of(raw, "source", "module_name"))
         names = _IMPORT_KEYWORDS.sub(" ", text_of(raw)).replace(source, " ", 1)
         if source.startswith(("'", '"')):
-            self._add_names(source[1:-1], names)
+            self._add_script_names(source[1:-1], names)
             return
-        dotted = source.lstrip(".")
-        levels = len(source) - len(dotted)
-        self._add_names(("./" + "../" * (levels - 1) if levels else "") + dotted.replace(".", "/"), names)
+        self._add_names(module_path(source), names)
 
-    def _add_names(self, path: str, names: str) -> None:
+    def _add_script_names(self, path: str, names: str) -> None:
+        """Add JavaScript's `a, {b as c}`. A name outside the braces stands for the default export."""
+        outside, _, inside = names.partition("{")
+        self._add_names(path, outside, is_default=True)
+        self._add_names(path, inside)
+
+    def _add_names(self, path: str, names: str, *, is_default: bool = False) -> None:
         for qualified, alias in _IMPORTED_NAME.findall(names):
             *packages, name = re.split(r"[.\\]", qualified)
-            imported = alias if name in ("*", "default") else name
-            self.imports[alias or name] = ImportedName(path or "/".join(packages), imported)
+            imported = alias if name in ("*", DEFAULT) else name
+            source = path or "/".join(packages)
+            self.imports[alias or name] = ImportedName(source, imported, is_default or name == DEFAULT)
 
 
 @lru_cache(_REMEMBERED_FILES)  # most files are the same in both revisions

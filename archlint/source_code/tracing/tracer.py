@@ -10,6 +10,7 @@ from archlint.records import dataclass
 from archlint.source_code.budget import TRACE_STEPS, limited_to
 from archlint.source_code.merges import merge_named
 from archlint.source_code.syntax.codebase import Codebase, NameUse
+from archlint.source_code.syntax.exports import ImportedName, exports_in
 from archlint.source_code.syntax.modules import CodeDefinition, ParsedModule
 from archlint.source_code.syntax.nodes import EMPTY, YIELD, SyntaxNode, UnverifiableError
 from archlint.source_code.tracing.calls import is_call_named, is_getter, is_logging, is_retry
@@ -19,7 +20,7 @@ from archlint.source_code.tracing.memory import CallFrame, is_initial_state
 from archlint.source_code.tracing.parameters import matched_arguments, names_in_base, parameter_name
 from archlint.source_code.tracing.simplifying import operands_of, simplified, template
 from archlint.source_code.tracing.spreads import merge_of
-from archlint.source_code.tracing.terms import NOTHING, NULL, SELF, SETUP, Term
+from archlint.source_code.tracing.terms import NOTHING, NULL, SELF, SETUP, CodeLine, Term
 from archlint.source_code.tracing.trace import CodeTrace, Step
 from archlint.source_code.vocabulary import has_verb, has_word, is_named
 
@@ -194,9 +195,33 @@ class Tracer(ControlFlow):
         self.trace.followed.add(definition)
         if not definition.name:
             return self.visit(definition.node)
-        value = self.visit(definition.node.children[-1])
+        value = self._after_later_imports(definition, self.visit(definition.node.children[-1]))
         self.trace.variables[value].append((definition.name, self.place(definition.node)))
         return value
+
+    def _after_later_imports(self, constant: CodeDefinition, value: Term) -> Term:
+        """Return a constant's value after each `from overrides import *` below it, which may replace it."""
+        module = constant.module
+        if constant.owner or not constant.name.isupper() or "import *" not in module.text:
+            return value
+        for line, source in exports_in(module.text).whole.items():
+            if line > constant.last_line:
+                value = self._after_import(constant, value, source, (module.path, line))
+        return value
+
+    def _after_import(self, constant: CodeDefinition, value: Term, source: ImportedName, place: CodeLine) -> Term:
+        paths = self._codebase.paths_of(constant.module, source)
+        if definitions := self._codebase.imported(constant.module, source._replace(name=constant.name)):
+            override = self._global(definitions[-1]) or value
+            is_conditional = constant.module.text.split("\n")[place[1]][:1].isspace()
+            test = Term("name", source.path, place=place)
+            return self.memory.choice(self.trace.truth(test) if is_conditional else ALWAYS, override, value)
+        if paths and constant.name not in self._codebase.read(paths[0]):
+            return value
+        unknown = Term("member", constant.name, [Term("name", source.path)], place)
+        if value.kind == "collection":
+            return self.memory.merged([value, unknown], value.place)
+        return self.memory.choice(self.trace.truth(unknown), unknown, value) if value.kind != "text" else value
 
     def _construct(self, module: ParsedModule, owner: str, instance: Term) -> None:
         """Follow the constructors of the class `owner`, once for each instance."""
