@@ -5,6 +5,7 @@ Code is never run. It can hold secrets, so no text of it may reach a report or a
 - `syntax/` parses each language into one shared tree, finds its comments, and resolves names across files.
 - `settings/` evaluates what code gives to a library, with a deployment's variables. Its `text_reader.py` serves the
   languages without a grammar.
+- `merges.py` tells both `settings/` and `tracing/` how a call merges mappings.
 - `tracing/` follows a function and its helpers symbolically. The result lists its calls, with their arguments and the
   conditions under which they happen. Most refactorings don't change it.
 - `readers/` finds a value in such a trace, and compares it with the trace of another revision.

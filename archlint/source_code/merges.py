@@ -21,11 +21,12 @@ class Merge(NamedTuple):
 def merge_named(name: str, receiver: str | None) -> Merge | None:
     """Return what a call does, or None if it is no merge. `receiver` is its receiver's name, or None without one."""
     is_utility = receiver in ("_", "$") or is_named("merging library", receiver or "")
-    is_method = receiver is not None and not is_utility
-    changes_receiver = is_method and (is_named("merges into receiver", name) or name.endswith("!"))
+    is_update = receiver is not None and is_named("merges into receiver", name)
+    is_method = is_update or (receiver is not None and not is_utility)
     changes_argument = not is_method and is_named("merges into argument", name, receiver or "")
-    if not (changes_argument or is_named("merges", name) or (is_method and is_named("merges into receiver", name))):
+    if not (is_update or changes_argument or is_named("merges", name)):
         return None
     # Lodash's `merge` is recursive, unlike Ruby's.
     is_deep = "deep" in plain(name) or "recursive" in plain(name) or (plain(name) == "merge" and not is_method)
-    return Merge(is_method, is_named("merges beneath", name), is_deep, changes_receiver or changes_argument)
+    is_in_place = is_update or changes_argument or name.endswith("!")
+    return Merge(is_method, is_named("merges beneath", name), is_deep, is_in_place)

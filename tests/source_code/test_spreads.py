@@ -22,6 +22,7 @@ ENTRIES = {
 MERGES = [
     ("js", "{@, ...extra}", "", UNKNOWN),
     ("js", "{@, ...load()}", "", UNKNOWN),
+    ("js", "{@, ...defaults()}", "", UNKNOWN),
     ("js", "{@, ...(extra ?? {})}", "", UNKNOWN),
     ("js", "{@, ...(fast && extra)}", "", UNKNOWN),
     ("js", "{@, ...{...extra}}", "", UNKNOWN),

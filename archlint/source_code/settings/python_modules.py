@@ -229,8 +229,9 @@ class Module(Script):
         module = self._modules.named(statement.name, self.text)
         self.is_open |= module is None or module.is_open
         if module:
-            self._imports |= module._imports
+            imports = dict(module._imports)  # it may be this module
             self._bind_all(module.names, is_certain=is_certain)
+            self._imports |= {name: source for name, source in imports.items() if is_certain or not name.isupper()}
         elif not self._is_optional(statement):
             self._bind_all({ANY_KEY: Evaluated()})
 
@@ -239,14 +240,16 @@ class Module(Script):
         return any(node.kind == "try" and statement in node.children[0].walk() for node in self.tree.walk())
 
     def _bind_all(self, names: Mapping[str, Evaluated], *, is_certain: bool = True) -> None:
-        imported = {name: old for name, old in self.names.items() if isinstance(old.value, Name) and name not in names}
-        if not is_certain:
-            names = {name: new if self._stays(name, new) else Evaluated() for name, new in names.items()}
-        self.names = merged([self.names, names]) | imported
-
-    def _stays(self, name: str, new: Evaluated) -> bool:
-        """Return whether it doesn't matter if a name gets this value, because it has it, or it is only an import."""
-        return self.names.get(name) is new or isinstance(new.value, Name)
+        """Bind names over the earlier ones. Imported modules, classes and functions keep their meaning."""
+        kept = {name: old for name, old in self.names.items() if _is_import(name, old) and name not in names}
+        bound = {
+            name: new if is_certain or self.names.get(name) is new or _is_import(name, new) else Evaluated()
+            for name, new in names.items()
+        }
+        self.names = merged([self.names, bound]) | kept
+        replaced = [name for name in self._imports if name in names or (ANY_KEY in names and name not in kept)]
+        for name in replaced:
+            del self._imports[name]
 
     def assign(self, target: SyntaxNode, evaluated: Evaluated) -> None:
         """Record the value that is assigned to a name, an attribute or a key."""
@@ -261,7 +264,7 @@ class Module(Script):
             name = self.of(key).text
             if name != ANY_KEY:
                 self._update(owner, {name: evaluated})
-            elif isinstance(self.of(owner).value, dict):
+            elif _is_scope(owner) or isinstance(self.of(owner).value, dict):
                 self._update(owner, {ANY_KEY: Evaluated()})
 
     def _run_dict_update(self, call: SyntaxNode, *, is_certain: bool) -> None:
@@ -283,7 +286,7 @@ class Module(Script):
     def _update(self, target: SyntaxNode, entries: dict[str, Evaluated], *, is_certain: bool = True) -> None:
         entries = entries if is_certain else dict.fromkeys(entries, Evaluated())
         owner = self.of(target).value
-        if target.kind == "call" and target.name in ("globals", "locals", "vars"):
+        if _is_scope(target):
             self._bind_all(entries)
         elif isinstance(owner, dict):
             owner |= merged([owner, entries])
@@ -368,6 +371,14 @@ class Module(Script):
             for argument in call.children:
                 if argument.kind == "pair" and argument.children[0].name == name:
                     yield Evaluated() if functions else self.of(argument)
+
+
+def _is_import(name: str, evaluated: Evaluated) -> bool:
+    return isinstance(evaluated.value, Name) and not name.isupper()
+
+
+def _is_scope(node: SyntaxNode) -> bool:
+    return node.kind == "call" and node.name in ("globals", "locals", "vars") and not node.children[1:]
 
 
 def _is_on_self(node: SyntaxNode) -> bool:

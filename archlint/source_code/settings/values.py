@@ -90,8 +90,8 @@ def merged(mappings: Iterable[Mapping[str, Evaluated]], *, is_deep: bool = False
         if ANY_KEY in mapping:
             result = {key: Evaluated(origin=old.origin) for key, old in result.items()}
         for key, new in mapping.items():
-            old = result.get(key, Evaluated()).value
-            if is_deep and isinstance(old, dict) and isinstance(new.value, dict):
+            if is_deep and isinstance(new.value, dict):
+                old = entries_of(result.get(key) or result.get(ANY_KEY) or Evaluated({}))
                 result[key] = Evaluated(merged([old, new.value], is_deep=True), new.origin)
             else:
                 result[key] = new

@@ -82,3 +82,4 @@
 - [sqlalchemy, a.py, "4", "from tuned import *\nN = 4\ncreate_engine(url, pool_size=N)"]
 - [sqlalchemy, a.py, "4", "N = 4\ntry:\n  from local import *\nexcept ImportError:\n  pass\ncreate_engine(url, pool_size=N)"]
 - [sqlalchemy, a.py, null, "N = 4\nglobals().update(load())\ncreate_engine(url, pool_size=N)"]
+- [sqlalchemy, a.py, "4", "A = {'o': {'pool_size': 4}}\nB = deepcopy(A)\nB['o']['pool_size'] = 1\ncreate_engine(url, **A['o'])"]
