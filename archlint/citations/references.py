@@ -24,6 +24,9 @@ _DEFINED = re.compile(
     r"|(?:(?<![.\w])|(?<=exports\.))(\w++)(?:<[^()]{0,120}>)?(?:\(|(?:: [^=()]{0,120})? :?= | \{ get)"
 )
 """What a line may define, as in `def pay`, `pay(`, `PAY = ` or `Pay { get`."""
+_DEFAULT_IMPORT = re.compile(
+    r"""\b(?:import|const) (\w{1,80})[^"'\n]{1,200}["'][^"'\n]{0,200}/([\w-]{1,80})(?:\.\w{1,4})?["']"""
+)
 _CLASS = re.compile(r"\b(?:class|module) (\w+)")
 _CALLED = re.compile(r"(?<=\.)\w++|(?<!\w)\w++(?=[?!]?[(<])")
 _CONTAINER = re.compile(r"\s*(?:\w+ ){0,4}?(?:class|module|namespace|trait|interface|record|struct)\b|(?:const|var) \(")
@@ -87,7 +90,7 @@ class References:
     def _may_share_a_name(self, file: CodeFile, other: CodeFile) -> bool:
         """Return whether a file may use or define what is edited in another. It only needs the raw text."""
         edited = _edited_functions(other, self._after(other.path))
-        if file is other or any(name in file.text for name in edited.defined):
+        if file is other or any(name in file.text for name in edited.defined) or _imports_default(file, other):
             return True
         # A definition's name follows no dot, apart from `def self.pay` and `exports.pay`.
         text = file.text.replace("def self.", " ").replace("exports.", " ")
@@ -100,7 +103,8 @@ class References:
         paths = set()
         for file in self._edited:
             edited = _edited_functions(file, self._after(file.path))
-            if file is span.file or own_names & edited.called or edited.defined & cited.words:
+            is_default = _imports_default(span.file, file, cited.words)
+            if file is span.file or own_names & edited.called or edited.defined & cited.words or is_default:
                 paths.add(file.path)
         return frozenset(paths)
 
@@ -141,6 +145,13 @@ class References:
             is_about_other_use=happening is Happening.KEY_USE,
         )
         return edit_with(verdict, self._value, span, self._follower)
+
+
+def _imports_default(file: CodeFile, other: CodeFile, names: Container[str] | None = None) -> bool:
+    """Return whether a file may import another's default export, under one of the `names` or else under any."""
+    stem = other.path.rpartition("/")[2].partition(".")[0]
+    imports = _DEFAULT_IMPORT.findall(file.text) if f"/{stem}" in file.text else ()
+    return any(source == stem and (names is None or name in names) for name, source in imports)
 
 
 @lru_cache(maxsize=512)

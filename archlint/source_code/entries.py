@@ -42,7 +42,7 @@ def _users_under_other_names(
     if definition.owner or "exports" not in definition.module.grammar.traits:
         return
     for module in filter(None, map(codebase.module, sorted(set(paths) - {definition.module.path}))):
-        for alias in sorted(codebase.names_for(definition, module) - {definition.name}):
+        for alias in sorted(codebase.imports.names_for(definition, module) - {definition.name}):
             yield from module.mentioning(alias)
 
 

@@ -34,7 +34,7 @@ def edited_helpers(cited: CitedCode) -> Iterator[ChangedReference]:
     """Yield each function or constant that provides the value, and each wrapper that now mentions it less often."""
     home = cited.home
     for old in cited.difference.removed:
-        aliases = _imported_as(old, home.module) | cited.difference.before.names_for(old, home.module)
+        aliases = _imported_as(old, home.module) | cited.difference.before.imports.names_for(old, home.module)
         if old is home or not (aliases or home.mentions(old.name)):
             continue
         names = {old.name, *aliases} - {""}

@@ -11,13 +11,13 @@ from typing import TYPE_CHECKING
 
 from archlint.knowledge.grammars import grammar_of, grammars_by_suffix
 from archlint.production.parts import Origin
-from archlint.source_code.settings.holders import Statement
 from archlint.source_code.settings.mentions import Form, Mention
 from archlint.source_code.settings.text_reader import mention_in_text, string_in_line
 from archlint.source_code.syntax.comments import LONG_STRING, STRING, blank_comments, without_spans
 from archlint.source_code.syntax.nodes import EMPTY, SyntaxNode
 
 if TYPE_CHECKING:
+    from archlint.source_code.settings.holders import Statement
     from archlint.source_code.settings.tree_reader import TreeReader
 
 _QUOTED_KEY = re.compile(r"""[:@]?["'`]?[\w.-]+["'`]?""")
@@ -66,6 +66,8 @@ class CodeText(ABC):
 
     def statement_at(self, offset: int) -> Statement:
         """Return the innermost statement around an offset. It is empty if the file has no grammar."""
+        from archlint.source_code.settings.holders import Statement
+
         return self._reader.statement_at(offset) if self._reader else Statement(EMPTY)
 
     def _mention(self, start: int, end: int) -> Mention | None:

@@ -10,7 +10,8 @@ from functools import cache
 from archlint.knowledge.grammars import grammar_of
 from archlint.knowledge.languages import language_of
 from archlint.records import dataclass
-from archlint.source_code.syntax.exports import DEFAULT, ImportedName, exports_in
+from archlint.source_code.syntax.exports import ImportedName
+from archlint.source_code.syntax.imports import ImportResolver
 from archlint.source_code.syntax.modules import CodeDefinition, ParsedModule, parsed_module
 from archlint.source_code.syntax.path_aliases import CONFIG_NAMES, PathAliases, aliased_paths, aliases_in
 from archlint.source_code.vocabulary import words_in
@@ -20,8 +21,6 @@ _SCRIPT_SUFFIX = re.compile(r"\.[cm]?[jt]sx?$")
 _MAX_DROPPED_FOLDERS = 3
 """An import's path may start with an alias or a module name, such as `example.org/team/shop`."""
 _MAX_SEARCHED_FILES = 200
-_MAX_REEXPORTS = 5
-_ALIAS = re.compile(r"[\w$.]{1,200}\s{0,9}[=:]\s{0,9}([A-Za-z_$][\w$]{0,200})")
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,7 +46,7 @@ class Codebase:
         self.resolve = cache(self._resolve)
         self.paths_for = cache(self._find_paths)
         self.paths_of = cache(self._find_imported_paths)
-        self._exported = cache(self._find_exported)
+        self.imports = ImportResolver(read, self.module, self.paths_of)
         self._aliases_for = cache(self._find_aliases)
 
     def _parse(self, path: str) -> ParsedModule | None:
@@ -60,8 +59,8 @@ class Codebase:
         module = self.module(use.path)
         assert module is not None
         if own := _in_own_file(use, module):
-            return self._behind_alias(own, _MAX_REEXPORTS)
-        if exported := self._through_exports(use, module, visible):
+            return self.imports.behind_alias(own)
+        if not use.qualifier and (exported := self.imports.definitions_of(module, use.name, visible)):
             return exported
         name = _defined_name(use, module)
         for path in self._paths_to_search(use, name, module, visible):
@@ -73,87 +72,7 @@ class Codebase:
                 return _in_imported_file(use, module, definitions)
             if members := _reachable_without_import(use, module, definitions):
                 return members
-        return ()
-
-    def _through_exports(
-        self, use: NameUse, module: ParsedModule, visible: frozenset[str] | None
-    ) -> Sequence[CodeDefinition]:
-        """Return the `visible` definitions behind `name` or `package.name`, if the first word is imported."""
-        imported = module.imports.get(use.qualifier or use.name)
-        if imported is None or "exports" not in module.grammar.traits or visible == {use.path}:
-            return ()
-        name = use.name if use.qualifier else _exported_name(imported)
-        paths = (
-            path for path in self.paths_of(module, imported) if visible is None or self._may_lead_to(path, visible)
-        )
-        definitions = next(filter(None, (self._exported(path, name, _MAX_REEXPORTS) for path in paths)), ())
-        return [found for found in definitions if visible is None or found.module.path in visible]
-
-    def _may_lead_to(self, path: str, targets: frozenset[str]) -> bool:
-        """Return whether a file is one of the targets, or may pass on their names. This spares parsing it."""
-        exports = exports_in(self.read(path))
-        is_index = posixpath.splitext(path)[0].endswith(_INDEX_FILES[1:])
-        has_reexports = bool(exports.whole) or any(source.path for source in exports.renamed.values())
-        return path in targets or is_index or has_reexports
-
-    def imported_definitions(self, module: ParsedModule, paths: frozenset[str]) -> dict[str, Sequence[CodeDefinition]]:
-        """Return the definitions behind each imported name of a file that may come from or through one of `paths`."""
-        names = (
-            name
-            for name, imported in module.imports.items()
-            if "exports" in module.grammar.traits
-            and any(self._may_lead_to(path, paths) for path in self.paths_of(module, imported))
-        )
-        return {name: self._through_exports(NameUse(module.path, "", "", name), module, None) for name in names}
-
-    def names_for(self, definition: CodeDefinition, module: ParsedModule) -> set[str]:
-        """Return the names under which a file imports a definition."""
-        imported = self.imported_definitions(module, frozenset({definition.module.path}))
-        return {name for name, found in imported.items() if definition in found}
-
-    def _find_exported(self, path: str, name: str, depth: int) -> Sequence[CodeDefinition]:
-        """Return what a file exports under a name. It may define that under another name, or import it."""
-        text = self.read(path)
-        exports = exports_in(text)
-        may_have_name = name in text or (name == DEFAULT and exports.default_line is not None)
-        module = self.module(path) if depth and (may_have_name or exports.whole) else None
-        if module is None:
-            return ()
-        source = exports.renamed.get(name, ImportedName("", name))
-        if source.path:
-            return self.imported(module, source, depth)
-        if local := self._in_module(module, source.name, depth):
-            return local
-        if name == DEFAULT and exports.default_line is not None:  # a function without a name
-            on_line = module.definitions_at(range(exports.default_line, exports.default_line + 1))
-            if functions := [found for found in on_line if found.is_function and not found.owner]:
-                return functions[:1]
-        whole = (source._replace(name=name) for source in reversed(exports.whole.values()))
-        return next(filter(None, (self.imported(module, source, depth) for source in whole)), ())
-
-    def _in_module(self, module: ParsedModule, name: str, depth: int) -> Sequence[CodeDefinition]:
-        """Return the definitions that a name means at the top of a file."""
-        if own := _outside_classes(module.by_name.get(name, [])):
-            return self._behind_alias(own, depth)
-        return self.imported(module, module.imports[name], depth) if name in module.imports else ()
-
-    def imported(
-        self, module: ParsedModule, source: ImportedName, depth: int = _MAX_REEXPORTS
-    ) -> Sequence[CodeDefinition]:
-        candidates = (self._exported(path, _exported_name(source), depth - 1) for path in self.paths_of(module, source))
-        return next(filter(None, candidates), ())
-
-    def _behind_alias(self, definitions: Sequence[CodeDefinition], depth: int) -> Sequence[CodeDefinition]:
-        """Return the function that `send = request` or `exports.send = request` names, or else the definitions."""
-        last = definitions[-1]
-        alias = None if last.is_function or last.owner or not depth else _ALIAS.fullmatch(last.text)
-        if alias is None:
-            return definitions
-        if alias[1] == last.name and definitions[:-1]:
-            return definitions[:-1]
-        return [
-            found for found in self._in_module(last.module, alias[1], depth - 1) if found.is_function
-        ] or definitions
+        return self.imports.definitions_of(module, use.qualifier, visible, use.name) if use.qualifier else ()
 
     def _paths_to_search(
         self, use: NameUse, name: str, module: ParsedModule, visible: frozenset[str] | None
@@ -242,10 +161,6 @@ class Codebase:
     def _sources_in(self, folder: str, module: ParsedModule) -> Iterable[str]:
         paths = (path for path in self.list_folder(folder) if grammar_of(path) == module.grammar)
         return [path for path in paths if "_test." not in path][:_MAX_SEARCHED_FILES]
-
-
-def _exported_name(imported: ImportedName) -> str:
-    return DEFAULT if imported.is_default else imported.name
 
 
 def _is_global(module: ParsedModule) -> bool:

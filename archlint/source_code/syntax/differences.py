@@ -71,8 +71,8 @@ class CodeDifference:
         head = self.after.module(module.path) if others else None
         if head is None:
             return set()
-        old = self.before.imported_definitions(module, others)
-        new = self.after.imported_definitions(head, others)
+        old = self.before.imports.through(module, others)
+        new = self.after.imports.through(head, others)
         return {name for name in old if _sources(old[name]) != _sources(new.get(name, ()))}
 
     def users_of(self, names: Collection[str], home: CodeDefinition) -> list[CodeDefinition]:

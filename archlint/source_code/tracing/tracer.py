@@ -211,7 +211,7 @@ class Tracer(ControlFlow):
 
     def _after_import(self, constant: CodeDefinition, value: Term, source: ImportedName, place: CodeLine) -> Term:
         paths = self._codebase.paths_of(constant.module, source)
-        if definitions := self._codebase.imported(constant.module, source._replace(name=constant.name)):
+        if definitions := self._codebase.imports.imported(constant.module, source._replace(name=constant.name)):
             override = self._global(definitions[-1]) or value
             is_conditional = constant.module.text.split("\n")[place[1]][:1].isspace()
             test = Term("name", source.path, place=place)

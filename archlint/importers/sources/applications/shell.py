@@ -10,7 +10,6 @@ from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import UNKNOWN_TEXT, Origin
 from archlint.production.programs import Environment, Value
 from archlint.records import dataclass
-from archlint.source_code.settings.expressions import arithmetic
 from archlint.source_code.settings.values import CORES
 
 _TOKEN = re.compile(
@@ -119,7 +118,7 @@ def expand(text: str, environment: Environment, origin: Origin, arguments: Seque
     # Each pass expands the innermost of nested variables.
     for _ in range(3):
         text = _VARIABLE.sub(variable_text, text)[:_MAX_LENGTH]
-    text = _ARITHMETIC.sub(lambda match: arithmetic(match[1]), text)
+    text = _ARITHMETIC.sub(_calculated, text)
     for _ in range(2):  # `$(a $(b))` needs two passes
         text = _COMMAND_SUBSTITUTION.sub(UNKNOWN_TEXT, text)
     return Value(text, origins[-1])
@@ -416,3 +415,9 @@ def _function_body(names: list[str], waiting: Iterator[_Line]) -> list[_Line]:
             break
         body.append(line)
     return body
+
+
+def _calculated(expression: re.Match[str]) -> str:
+    from archlint.source_code.settings.expressions import arithmetic
+
+    return arithmetic(expression[1])

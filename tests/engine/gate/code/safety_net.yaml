@@ -598,3 +598,32 @@
   edits:
     - [it is set again, noticed, mail.php, "4]]);", "4]]);\n    override(['mail.timeout' => 90]);"]
     - [another one is set, passes, mail.php, "4]]);", "4]]);\n    override(['mail.port' => 90]);"]
+
+- id: a key before a spread
+  value: "idempotency: {key: order_id}"
+  line: 2
+  protection: watched
+  files:
+    pay.ts: |
+      export async function pay(order: Order, extra: Options, late: Options) {
+        return cards.post(url, order, { idempotencyKey: order.id, ...extra });
+      }
+  edits:
+    - [the key goes, blocks, pay.ts, "idempotencyKey: order.id, ", ""]
+    - [the key becomes random, blocks, pay.ts, "order.id", "crypto.randomUUID()"]
+    - [a further spread, review, pay.ts, "...extra", "...extra, ...late"]
+    - [a spread before it, passes, pay.ts, "{ idem", "{ ...late, idem"]
+    - [the spread goes first, passes, pay.ts, "idempotencyKey: order.id, ...extra", "...extra, idempotencyKey: order.id"]
+
+- id: a timeout after a spread
+  value: "timeout: 3s"
+  line: 2
+  files:
+    quote.ts: |
+      export async function quote(extra: Options) {
+        return http.get(url, { ...extra, timeout: 3000 });
+      }
+  edits:
+    - [the spread goes last, review, quote.ts, "...extra, timeout: 3000", "timeout: 3000, ...extra"]
+    - [a longer one is spread over it, blocks, quote.ts, "3000 }", "3000, ...SLOW }", quote.ts, "export", "const SLOW = { timeout: 60000 };\nexport"]
+    - [another option is spread after it, passes, quote.ts, "3000 }", "3000, ...(debug && { trace: true }) }"]

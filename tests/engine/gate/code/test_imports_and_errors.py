@@ -79,9 +79,12 @@ def test_an_export_that_now_names_another_function_is_noticed(archlint):
     assert result(archlint) != "passes"
 
 
-def test_a_wrapper_that_no_trace_follows_is_still_watched(archlint):
-    wrapper = "export default function limited(url, init) {\n  return run(url, wait(init.timeout));\n}\n"
-    caller = "import go from './wrap'" + CALLER.replace("3000", "settings.wait") % "go"
+@pytest.mark.parametrize(("exported", "number"), [("limited", "settings.wait"), ("traced(limited)", "3000")])
+def test_a_wrapper_that_no_trace_follows_is_still_watched(archlint, exported, number):
+    wrapper = (
+        f"function limited(url, init) {{\n  return run(url, wait(init.timeout));\n}}\nexport default {exported};\n"
+    )
+    caller = "import go from './wrap'" + CALLER.replace("3000", number) % "go"
     start({"quote.ts": caller, "wrap.ts": wrapper}, "quote.ts:3")
     edit("wrap.ts", ", wait(init.timeout)", "")
     assert result(archlint) != "passes"
