@@ -10,6 +10,8 @@ from functools import cache
 from archlint.knowledge.grammars import grammar_of
 from archlint.knowledge.languages import language_of
 from archlint.records import dataclass
+from archlint.source_code.syntax.exports import ImportedName
+from archlint.source_code.syntax.imports import ImportResolver
 from archlint.source_code.syntax.modules import CodeDefinition, ParsedModule, parsed_module
 from archlint.source_code.syntax.path_aliases import CONFIG_NAMES, PathAliases, aliased_paths, aliases_in
 from archlint.source_code.vocabulary import words_in
@@ -43,6 +45,8 @@ class Codebase:
         self.module = cache(self._parse)
         self.resolve = cache(self._resolve)
         self.paths_for = cache(self._find_paths)
+        self.paths_of = cache(self._find_imported_paths)
+        self.imports = ImportResolver(read, self.module, self.paths_of)
         self._aliases_for = cache(self._find_aliases)
 
     def _parse(self, path: str) -> ParsedModule | None:
@@ -55,7 +59,9 @@ class Codebase:
         module = self.module(use.path)
         assert module is not None
         if own := _in_own_file(use, module):
-            return own
+            return self.imports.behind_alias(own)
+        if not use.qualifier and (exported := self.imports.definitions_of(module, use.name, visible)):
+            return exported
         name = _defined_name(use, module)
         for path in self._paths_to_search(use, name, module, visible):
             definitions = self._definitions_in_other_file(path, name, use)
@@ -66,7 +72,7 @@ class Codebase:
                 return _in_imported_file(use, module, definitions)
             if members := _reachable_without_import(use, module, definitions):
                 return members
-        return ()
+        return self.imports.definitions_of(module, use.qualifier, visible, use.name) if use.qualifier else ()
 
     def _paths_to_search(
         self, use: NameUse, name: str, module: ParsedModule, visible: frozenset[str] | None
@@ -101,24 +107,34 @@ class Codebase:
 
     def _find_paths(self, module: ParsedModule, name: str) -> list[str]:
         """Return the existing files that may define an imported name, a package or a class."""
-        stems = dict.fromkeys(map(posixpath.normpath, self._stems_for(module, name)))
+        imported = module.imports.get(name)
+        return self.paths_of(module, imported) if imported else self._files_at(self._class_stems(module, name), module)
+
+    def _find_imported_paths(self, module: ParsedModule, imported: ImportedName) -> list[str]:
+        return self._files_at(self._stems_for(module, imported), module)
+
+    def _files_at(self, paths: Iterable[str], module: ParsedModule) -> list[str]:
+        """Return the existing files in a module's language for some paths without a suffix."""
+        stems = dict.fromkeys(map(posixpath.normpath, paths))
         if "shared-folder" in module.grammar.traits:
             return [path for stem in stems for path in self._sources_in(stem, module)]
         suffixes = language_of(module.path).suffixes
         files = (f"{stem}{index}.{suffix}" for stem in stems for index in _INDEX_FILES for suffix in suffixes)
         return [file for file in files if file in self.list_folder(file.rpartition("/")[0])]
 
-    def _stems_for(self, module: ParsedModule, name: str) -> Iterator[str]:
-        """Yield the paths without a suffix at which a name may be defined, the nearest first."""
-        folders = list(folders_above(module.path))
-        imported = module.imports.get(name)
-        if imported is None:
-            if "class-files" in module.grammar.traits and name[:1].isupper():
-                # Rails also loads classes from `lib` and from each folder of `app`.
-                folders += (path for folder in folders[:] for path in self.list_folder(posixpath.join(folder, "app")))
-                for folder in (*folders, posixpath.join(folders[0], "concerns"), "lib"):
-                    yield from (posixpath.join(folder, stem) for stem in (name, "_".join(words_in(name))))
+    def _class_stems(self, module: ParsedModule, name: str) -> Iterator[str]:
+        """Yield the paths without a suffix at which a class may be defined that needs no import, the nearest first."""
+        if "class-files" not in module.grammar.traits or not name[:1].isupper():
             return
+        folders = list(folders_above(module.path))
+        # Rails also loads classes from `lib` and from each folder of `app`.
+        folders += (path for folder in folders[:] for path in self.list_folder(posixpath.join(folder, "app")))
+        for folder in (*folders, posixpath.join(folders[0], "concerns"), "lib"):
+            yield from (posixpath.join(folder, stem) for stem in (name, "_".join(words_in(name))))
+
+    def _stems_for(self, module: ParsedModule, imported: ImportedName) -> Iterator[str]:
+        """Yield the paths without a suffix at which an imported name may be defined, the nearest first."""
+        folders = list(folders_above(module.path))
         if "path-aliases" in module.grammar.traits:
             aliased = aliased_paths(imported.path, self._aliases_for(module.path))
             yield from (_SCRIPT_SUFFIX.sub("", path) for path in aliased)
