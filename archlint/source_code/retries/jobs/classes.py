@@ -57,7 +57,8 @@ def _declaration_of(job: CodeClass) -> Node | None:
     text = job.module.text.split("\n")[line].encode(errors="replace")
     keyword = re.search(rb"\b(?:class|module|trait)\b", text)
     point = line, keyword.start() if keyword else len(text) - len(text.lstrip())
-    raw = job.module.root.descendant_for_point_range(point, point)
+    root = next((root for root in job.module.roots if root.end_point > point), job.module.roots[-1])
+    raw = root.descendant_for_point_range(point, point)
     while raw is not None and not (raw.is_named and job.module.lowering.role(raw) == "class"):
         raw = raw.parent
     return raw
