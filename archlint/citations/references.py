@@ -108,7 +108,7 @@ class References:
         self, span: CodeSpan, paths: frozenset[str], traced: Container[object], *, is_read: bool
     ) -> Iterator[tuple[Happening, tuple[str, int]]]:
         from archlint.citations.homes import codebase_of, difference_of
-        from archlint.source_code.references import callers, helpers, safeguards
+        from archlint.source_code.references import callers, helpers, moved_calls, safeguards
         from archlint.source_code.references.cited_code import CitedCode
 
         before = codebase_of(self._base.timeline.files, self._base.timeline.folders)
@@ -129,6 +129,8 @@ class References:
                     yield Happening.OVERRIDDEN, reference.place
             for reference in () if is_read else safeguards.edited_key_statements(cited):
                 yield Happening.KEY_USE, reference.place
+            for reference in () if is_read else moved_calls.moved_calls(cited):
+                yield Happening.CROSSING, reference.place
 
     def _doubt(self, span: CodeSpan, happening: Happening, place: tuple[str, int] | None) -> EditedCitation:
         current = self._follower.follow(span).new

@@ -28,6 +28,7 @@ def with_untraced_edits(
 
     overrides = _edited_unresolved_members(reading, untraced, difference)
     overrides += _edits_around_class_setting(reading, gaining, head)
+    overrides += _new_homes_of(outcome.lost_calls, untraced, head, difference)
     return _with_overrides(outcome, overrides, reading, head)
 
 
@@ -105,6 +106,20 @@ def _gains_signs(edited: CodeDefinition, reading: CodeReading, difference: CodeD
     count = _count_signs(edited, reading)
     old = counterpart(edited, difference.after, difference.before, ()) if count else None
     return count > (_count_signs(old, reading) if old else 0)
+
+
+def _new_homes_of(
+    calls: Sequence[str], untraced: Sequence[CodeDefinition], head: CodeTrace, difference: CodeDifference
+) -> list[CodeDefinition]:
+    """Return the definitions that these calls may have moved to, other than those that the trace calls itself."""
+    homes = (edited for edited in untraced if _gains_call(edited, calls, difference))
+    return [home for home in homes if all(step.term.name != home.name for step in head.steps)]
+
+
+def _gains_call(edited: CodeDefinition, names: Sequence[str], difference: CodeDifference) -> bool:
+    mentioned = [name for name in names if edited.mentions(name)]
+    old = counterpart(edited, difference.after, difference.before, ()) if mentioned else None
+    return any(edited.source.count(name) > (old.source.count(name) if old else 0) for name in mentioned)
 
 
 def _count_signs(definition: CodeDefinition, reading: CodeReading) -> int:

@@ -1,5 +1,7 @@
 """The verifier tells harmful edits of keys, checks and numbers from refactorings, in each language."""
 
+import random
+import re
 from pathlib import Path
 
 import pytest
@@ -9,6 +11,7 @@ from archlint.source_code.readers.numbers import NumberReader
 from archlint.source_code.readers.outcomes import Extent, Happening, Standing
 from archlint.source_code.shortcut import intact_uses
 from archlint.source_code.syntax.nodes import UnverifiableError
+from archlint.source_code.tracing.calls import is_sending
 from tests.support.code_edits import READERS, case_of, query_at, timeout_readers, verifier_for
 
 FILES = sorted(Path(__file__).with_name("edits").glob("*.yaml"))
@@ -30,6 +33,43 @@ def test_an_edit_gets_its_verdict_with_and_without_the_shortcuts(program, edit):
     home = verifier.homes(query)[0]
     if verifier.difference.spares(home) or intact_uses(verifier, query, home):
         assert expected is Standing.HOLDS
+
+
+def made_up_word(seed):
+    generator = random.Random(seed)
+    return "".join(generator.choice("bdfgklmnprvz") + generator.choice("aeiou") for _ in range(4))
+
+
+def protected_call(reading):
+    terms = (reading.step.term, *(step.term for step in reading.trace.steps))
+    call = next(term for term in terms if term.kind == "call")
+    return next(filter(is_sending, call.chain()), call)
+
+
+def with_renamed_call(data, name, word):
+    """Return a program or an edit in which each call of `name` has another name."""
+    if isinstance(data, dict):
+        return {key: with_renamed_call(value, name, word) for key, value in data.items()}
+    if isinstance(data, list):
+        return [with_renamed_call(item, name, word) for item in data]
+    return re.sub(rf"\b{re.escape(name)}(?=[(<]| do\b| \{{)", word, data) if isinstance(data, str) else data
+
+
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize("program", PROGRAMS, ids=lambda program: program["id"])
+def test_no_harmful_edit_passes_if_the_protected_call_has_a_made_up_name(program, request):
+    verifier, query = case_of(program, [])
+    name = protected_call(verifier.read(query)[0]).name
+    word = made_up_word(f"{request.config.option.seed} {program['id']}")
+    renamed = with_renamed_call(program, name, word)
+    assert renamed["files"] != program["files"]
+    for edit in renamed["edits"]:
+        if edit["label"] == "harmful":
+            verifier, query = case_of(renamed, edit["replace"])
+            outcome = verifier.compare(query)
+            assert outcome is not None, edit["what"]
+            assert outcome.standing is not Standing.HOLDS, edit["what"]
+            assert not intact_uses(verifier, query, verifier.homes(query)[0]), edit["what"]
 
 
 def outcome_of(file, code, line, readers, old, new):

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from functools import cached_property
 
 from archlint.source_code.budget import spend
+from archlint.source_code.readers.effects import effects_in
 from archlint.source_code.readers.markers import (
     commits,
     is_claim,
@@ -42,10 +43,14 @@ def possible_results(step: Step, trace: CodeTrace, tests: Sequence[Term]) -> fro
 def check_with(tests: Sequence[Term], trace: CodeTrace) -> DuplicateCheck | None:
     """Return the check that these tests make, or None if they protect no write."""
     tests = list({meaning_of(test): test for test in tests}.values())
+    checks = []
     for chosen in ([test for test in tests if not is_failure(test, trace)], tests):
-        if 0 < len(chosen) <= _MAX_TESTS and (check := DuplicateCheck(trace, chosen)).writes:
-            return check
-    return None
+        if 0 < len(chosen) <= _MAX_TESTS:
+            checks.append(DuplicateCheck(trace, chosen))
+            if checks[-1].has_likely_write:
+                return checks[-1]
+    # If no call behind it looks like a write, only its own form shows that it is a duplicate check.
+    return next((check for check in checks if check.writes and check.clarity >= _CHECK_WITH_MARKER), None)
 
 
 class DuplicateCheck:
@@ -60,9 +65,13 @@ class DuplicateCheck:
         self.markers = markers_of(self.lookups, trace)
         meanings = {meaning_of(test) for test in tests}
         self._numbers = {number for number, test in enumerate(trace.tests) if meaning_of(test) in meanings}
-        steps = (step for step in trace.steps if self._numbers & trace.conditions.tests_in(step.condition))
-        self._dependent = [step for step in steps if may_write(step) and step not in self.queries]
+        effects = self._depending(effects_in(trace))
+        self._dependent = [step for step in effects if may_write(step) and step not in trace.elided] or effects
         self.tests = list({meaning_of(test): test for test in (*tests, *self._enclosing_tests())}.values())
+
+    def _depending(self, steps: Sequence[Step]) -> list[Step]:
+        tests_in = self.trace.conditions.tests_in
+        return [step for step in steps if self._numbers & tests_in(step.condition) and step not in self.queries]
 
     def _enclosing_tests(self) -> list[Term]:
         """Return the other tests that let the main write go ahead, such as the first in `if key and seen(key)`."""
@@ -108,6 +117,17 @@ class DuplicateCheck:
         main = max(sides, key=rank, default=frozenset())
         writes = [step for rows, steps in sides.items() if rows & main for step in steps]
         return sorted(writes, key=lambda step: -self.weight(step))
+
+    @property
+    def has_likely_write(self) -> bool:
+        return any(may_write(write) and write not in self.trace.elided for write in self.writes)
+
+    @cached_property
+    def guarded_effects(self) -> list[Step]:
+        """Return each call on the side of the main write that isn't known to have no effect."""
+        protected = possible_results(self.writes[0], self.trace, self.tests)
+        calls = (step for step in effects_in(self.trace) if step not in self.queries)
+        return [step for step in calls if possible_results(step, self.trace, self.tests) <= protected]
 
     @cached_property
     def clarity(self) -> int:

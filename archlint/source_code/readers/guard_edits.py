@@ -4,7 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterator, Sequence
 
+from archlint.records import replace
 from archlint.source_code.readers.checks import DuplicateCheck, possible_results
+from archlint.source_code.readers.crossings import Crossings
+from archlint.source_code.readers.locks import LockEdit, lock_words
 from archlint.source_code.readers.marker_edits import marker_faults
 from archlint.source_code.readers.markers import (
     is_claim,
@@ -20,7 +23,7 @@ from archlint.source_code.readers.outcomes import EditOutcome, Happening, Standi
 from archlint.source_code.readers.stability import changing_terms
 from archlint.source_code.tracing.terms import CALLS, SETUP, CodeLine, Term
 from archlint.source_code.tracing.trace import CodeTrace, Step, is_error
-from archlint.source_code.vocabulary import has_part, has_verb, has_word, words_in
+from archlint.source_code.vocabulary import has_part, has_verb, words_in
 
 
 class GuardEdit:
@@ -41,7 +44,19 @@ class GuardEdit:
         if not self._missing:
             faults += (self._found(*fault) for fault in marker_faults(self._check, self._pair))
             faults += self._faults_of_lookups()
-        return worst_of([*faults, EditOutcome(Standing.HOLDS, None, self._place)])
+        if not faults:
+            return self._outcome_of_moves()
+        is_only_suspected = not self._missing and not self._check.has_likely_write
+        return replace(worst_of(faults), standing=Standing.UNKNOWN) if is_only_suspected else worst_of(faults)
+
+    def _outcome_of_moves(self) -> EditOutcome:
+        """Return a doubt if any call that may have an effect crosses the check, or leaves its lock."""
+        if unlocked := next(LockEdit(self._check, self._pair, self._kept).unlocked(), None):
+            return self._doubt(Happening.LOCK, unlocked)
+        crossings = Crossings(self._check, self._pair)
+        if moved := list(crossings.moved()):
+            return self._doubt(Happening.CROSSING, *moved)
+        return EditOutcome(Standing.HOLDS, None, self._place, lost_calls=[step.term.name for step in crossings.gone])
 
     def _found(self, standing: Standing, happening: Happening, terms: Sequence[Term]) -> EditOutcome:
         return EditOutcome(standing, happening, self._place, self._head.lines_of(terms), terms)
@@ -76,11 +91,8 @@ class GuardEdit:
                 continue
             if not self._is_protected(new, write):
                 yield self._unprotected(new, is_main=self._is_certainly_needed(write, main))
-            elif write in main:
-                if not _locks(write, self._base) <= _locks(new, self._head):
-                    yield self._doubt(Happening.LOCK, new.term)
-                elif _selectors(write, self._base) != _selectors(new, self._head):
-                    yield self._doubt(Happening.BYPASS, new.term)
+            elif write in main and _selectors(write, self._base) != _selectors(new, self._head):
+                yield self._doubt(Happening.BYPASS, new.term)
 
     def _faults_of_added_writes(
         self, added: Sequence[Step], main: Sequence[Step], *, is_any_gone: bool
@@ -253,7 +265,7 @@ class GuardEdit:
     def _outside_lock(self, query: Step) -> EditOutcome:
         """Return the outcome for a lookup that has lost a lock. It is a race if only the write still takes it."""
         write = self._pair.successor(self._check.writes[0])
-        locks = _locks(write, self._head) - _locks(query, self._head) if write else set()
+        locks = lock_words(write, self._head) - lock_words(query, self._head) if write else set()
         is_repeated = any(step.term.name == query.term.name for step in self._pair.added)
         if locks - {"transaction", "transactional", "atomic"} and not is_repeated and not is_claim(query.term):
             return self._found(Standing.BROKEN, Happening.NOT_ATOMIC, [query.term])
@@ -283,7 +295,7 @@ class GuardEdit:
                 yield self._doubt(Happening.LOOKUP, new.term)
             elif _is_shared(query.owner) and not _is_shared(new.owner):
                 yield self._doubt(Happening.LOOKUP, new.owner)
-            elif not _locks(query, self._base) <= _locks(new, self._head):
+            elif not lock_words(query, self._base) <= lock_words(new, self._head):
                 yield self._outside_lock(new)
         # If the lookup fails, the write must not go ahead now.
         write = self._check.writes[0]
@@ -307,31 +319,6 @@ def _selectors(write: Step, trace: CodeTrace) -> set[int]:
 
 def _writes_to_any(call: Term, stores: Container[object]) -> bool:
     return store_of(call) in stores and has_verb("writes", call.name)
-
-
-def _locks(step: Step, trace: CodeTrace) -> set[str]:
-    """Return the words of the locks and transactions around a step, or taken before it.
-
-    Example: "transaction" and "atomic" inside `with transaction.atomic():`, and "lock" after `order.lock()`.
-    """
-    names = _names_of_statements_before(step, trace)
-    for scope in step.term.scopes:
-        names += (term.name for term in scope.chain())
-    words: set[str] = set()
-    for name in names:
-        if has_word("lock", name):
-            words.update(word for word in words_in(name) if has_word("lock", word))
-    return words
-
-
-def _names_of_statements_before(step: Step, trace: CodeTrace) -> list[str]:
-    names = []
-    for earlier in trace.steps[: step.order]:
-        # A lock that is given a callback is only held inside it.
-        has_callback = any(part.kind == "callback" for part in earlier.term.parts)
-        if earlier.is_statement and not has_callback:
-            names.append(earlier.term.name)
-    return names
 
 
 def _changing_keys(calls: Sequence[Term], trace: CodeTrace) -> Iterator[tuple[Term, Happening]]:

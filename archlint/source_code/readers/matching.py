@@ -31,6 +31,12 @@ class TracePair:
         old_steps = _by_name(base)
         for name, new_steps in _by_name(head).items():
             self._pair(old_steps.get(name, []), new_steps)
+        elided: dict[int, list[Step]] = {}
+        for step in reversed(head.elided):
+            elided.setdefault(step.term.spelling, []).append(step)
+        for step in base.elided:
+            if twins := elided.get(step.term.spelling):
+                self._successors[step] = twins.pop()
 
     def _pair(self, old_steps: list[Step], new_steps: list[Step]) -> None:
         """Pair steps of one name, the most similar first."""

@@ -47,6 +47,7 @@ class Happening(StrEnum):
     BYPASS = "the check can now be bypassed"
     MARKER = "the marker is now saved or cleared differently"
     LOCK = "a lock or transaction around the check changed"
+    CROSSING = "a call that may have an effect moved across the check, or was added outside it"
     NEW_CALL = "a similar call was added without it"
     CALL_GONE = "the call that it applies to is gone"
     UNRESOLVED = "it may have moved into code that archlint can't follow"
@@ -82,6 +83,8 @@ class EditOutcome:
     """The call that should get the key or number."""
     labels: Sequence[str] = ()
     """The names that the code gives a new number. They tell whether it may be a secret."""
+    lost_calls: Sequence[str] = ()
+    """The names of the calls that a check protected, and that the trace no longer has."""
 
 
 class CodeReading(Protocol):

@@ -24,7 +24,7 @@ _OPERATORS = {
     ".": "+",
 }
 _EXITS = ("return", "throw", "break", "continue", "retry")
-_CONTAINERS = ("block", "collection", "spread", "await")
+_CONTAINERS = ("collection", "spread", "await", "deferred", "detached")
 WITH_STATEMENTS = ("block", "case", "try")
 
 
@@ -344,6 +344,11 @@ class Lowering:
 
     # Statements
 
+    def _lower_block(self, raw: Node) -> SyntaxNode:
+        resources = (part for part in self.parts(raw) if part.child_count and "using" in _tokens(part))
+        declared = [self.lower(part) for part in resources if self.role(part) == "group"]
+        return _node("block", raw, [*self._children(raw), *_disposals(declared)])
+
     def _lower_assign(self, raw: Node) -> SyntaxNode:
         parts = self.parts(raw)
         target = self.lower(field_of(raw, "left", "name", "property") or parts[0])
@@ -447,6 +452,8 @@ class Lowering:
     def _lower_try(self, raw: Node) -> SyntaxNode:
         parts = self.parts(raw)
         body = self._statements(raw, (part for part in parts if self.role(part) not in ("catch", "finally")))
+        if resources := field_of(raw, "resources"):
+            body = _node("block", raw, [*body.children, *_disposals(self._children(resources))])
         catches = [self.lower(part) for part in parts if self.role(part) == "catch"]
         cleanup = self._statements(raw, (part for part in parts if self.role(part) == "finally"))
         return _node("try", raw, [body, cleanup, *catches]) if catches or cleanup.children else body
@@ -462,6 +469,13 @@ class Lowering:
     def _lower_rescued(self, raw: Node) -> SyntaxNode:
         """Lower Ruby's `charge rescue nil`."""
         return _node("try", raw, [self._lower_first(raw), EMPTY, _node("catch", raw, [self._lower_last(raw)])])
+
+
+def _disposals(resources: Sequence[SyntaxNode]) -> Iterator[SyntaxNode]:
+    """Yield the call that ends a block for each resource of C#'s `using var`, or of Java's `try (...)`."""
+    for resource in reversed(resources):
+        if declaration := next((node for node in resource.walk() if node.kind == "declare"), None):
+            yield SyntaxNode("call", "dispose", declaration.children[:1], declaration.line, declaration.start)
 
 
 def _with_label(item: SyntaxNode) -> SyntaxNode:

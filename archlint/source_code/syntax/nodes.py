@@ -49,7 +49,8 @@ class SyntaxNode:
     class                         its name     bases, body. Only `whole_file.py` keeps classes and imports
     import                        the module   the names, as texts such as `a as b`
 
-    `template`, `collection`, `spread`, `await`, `block`, `switch` and `opaque` only have children.
+    `template`, `collection`, `spread`, `await`, `block`, `switch` and `opaque` only have children. So do `deferred`
+    and `detached`, which are Go's `defer` and `go`.
     """
 
     kind: str

@@ -10,7 +10,7 @@ from archlint.source_code.syntax.modules import CodeDefinition
 from archlint.source_code.syntax.nodes import EMPTY, SyntaxNode
 from archlint.source_code.tracing.conditions import NEVER, Condition
 from archlint.source_code.tracing.memory import CallFrame, TraceMemory, Writes
-from archlint.source_code.tracing.terms import NOTHING, NULL, CodeLine, Term
+from archlint.source_code.tracing.terms import DETACHED, NOTHING, NULL, CodeLine, Term
 from archlint.source_code.tracing.trace import Branch, CodeTrace
 from archlint.source_code.vocabulary import has_word
 
@@ -139,6 +139,24 @@ class ControlFlow:
         scope = self.term("call", node, NOTHING, resource, name=node.name) if has_word("lock", node.name) else resource
         with self.inside(scope):
             return self.visit(node.children[1])
+
+    def _visit_detached(self, node: SyntaxNode) -> Term:
+        self.statement = node.children[0]
+        with self.inside(DETACHED):
+            return self.visit(self.statement)
+
+    def _visit_deferred(self, node: SyntaxNode) -> Term:
+        self.frame.deferred.append((node.children[0], self.memory.path, self.frame.variables))
+        return NULL
+
+    def run_deferred(self) -> None:
+        """Follow the statements that the current function has deferred, the last first."""
+        end = self.memory.path
+        for statement, path, variables in reversed(self.frame.deferred):
+            self.frame.variables = variables
+            self.statement = statement
+            self.follow(statement, path)
+        self.memory.path = end
 
     def _visit_loop(self, node: SyntaxNode) -> Term:
         test, body = node.children

@@ -6,6 +6,7 @@ from collections import ChainMap
 from collections.abc import Iterable, Iterator, Sequence
 
 from archlint.source_code.syntax.modules import CodeDefinition
+from archlint.source_code.syntax.nodes import SyntaxNode
 from archlint.source_code.tracing.calls import is_call_named
 from archlint.source_code.tracing.conditions import ALWAYS, NEVER, Condition
 from archlint.source_code.tracing.simplifying import entry_of, simplified, without_overridden
@@ -28,6 +29,8 @@ class CallFrame:
         self.instance = instance
         self.variables: ChainMap[str, Writes] = outer.variables.new_child() if outer else ChainMap()
         self.exits: dict[str, Writes] = {"return": [], "break": [], "continue": [], "retry": []}
+        self.deferred: list[tuple[SyntaxNode, Condition, ChainMap[str, Writes]]] = []
+        """The statements that run when the function ends, each with its path and its variables."""
 
     def has_trait(self, trait: str) -> bool:
         return trait in self.definition.module.grammar.traits
@@ -149,6 +152,11 @@ class TraceMemory:
         step = Step(term, owner, self.path, len(self.trace.steps), is_statement)
         self.trace.steps.append(step)
         return step
+
+    def elide(self, call: Term, value: Term, *, is_statement: bool) -> Term:
+        """Record a call that the trace replaces with a value, and return that value."""
+        self.trace.elided[Step(call, call.receiver, self.path, len(self.trace.steps), is_statement)] = value
+        return value
 
     def add_call(self, call: Term, *, is_statement: bool) -> None:
         """Record a call into unknown code, and the object that it may change."""

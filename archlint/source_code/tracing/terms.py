@@ -108,3 +108,5 @@ NULL = Term("constant", "null")
 SELF = Term("self", "self")
 SETUP = Term("setup")
 """The scope of what runs once, before the traced function: constructors and the top of a file."""
+DETACHED = Term("detached")
+"""The scope of a goroutine."""

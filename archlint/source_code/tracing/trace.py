@@ -54,6 +54,10 @@ class CodeTrace:
         self.entry = entry
         self.conditions = Conditions()
         self.steps: list[Step] = []
+        self.elided: dict[Step, Term] = {}
+        """The calls that are no steps, because they look like getters, conversions or logging, each with its value.
+        Each has the `order` of the next step."""
+        self.decorators: set[Term] = set()
         self.branches: list[Branch] = []
         self.comparisons: list[Step] = []
         self.memoised: set[Term] = set()
@@ -111,6 +115,15 @@ class CodeTrace:
 
     def tests_in(self, condition: Condition) -> list[Term]:
         return [self.tests[number] for number in sorted(self.conditions.tests_in(condition))]
+
+    def is_tested_or_returned(self, value: Term) -> bool:
+        return value in self._outcomes
+
+    @cached_property
+    def _outcomes(self) -> set[Term]:
+        results = (*self.tests, *self.result.parts, *(result for result, _ in self.helper_results))
+        holders = ("choice", "collection", "pending")
+        return set(Term("choice", parts=results).walk(lambda term: term.parts if term.kind in holders else ()))
 
     def line_testing(self, tests: Iterable[Term]) -> CodeLine | None:
         """Return the line of the first branch that has the most of these tests, or None."""

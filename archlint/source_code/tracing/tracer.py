@@ -333,10 +333,10 @@ class Tracer(ControlFlow):
         if receiver.kind == "collection" and name in ("get", "fetch") and [term.kind for term in arguments] == ["text"]:
             return self.memory.member(receiver, arguments[0].name, call.place)
         if (simple := simplified(call)) is not call:
-            return simple
+            return self.memory.elide(call, simple, is_statement=True) if is_statement else simple
         has_unused_result = is_statement and not self.frame.has_trait("implicit-return")
         if is_getter(call) and not has_unused_result:
-            return self._look_up(receiver, name, node)
+            return self.memory.elide(call, self._look_up(receiver, name, node), is_statement=is_statement)
         return self._record(call, node, is_statement=is_statement)
 
     _visit_new = _visit_call
@@ -405,9 +405,11 @@ class Tracer(ControlFlow):
         self._called.add(closure.node)
         self._stack.append(closure.node)
         decorators = [self.visit(modifier) for modifier in modifiers.children if modifier.kind != "text"]
+        self.trace.decorators.update(decorators)
         self._bind_parameters(parameters.children, arguments)
         with self.inside(*decorators):
             last = self.visit(body)
+            self.run_deferred()
         results.append((self.memory.path, last if self.frame.has_trait("implicit-return") else NULL))
         self.memory.join(reversed(results))
         self._stack.pop()
@@ -434,7 +436,7 @@ class Tracer(ControlFlow):
         if callbacks:
             call = self.term(call.kind, node, call.receiver, *arguments, name=call.name)
         elif is_logging(call):
-            return call
+            return self.memory.elide(call, call, is_statement=is_statement)
         self.trace.unresolved[call] = self._use(call.receiver, node.name)
         self.memory.add_call(call, is_statement=is_statement)
         for path in sorted(self._visible) if call.kind == "new" else ():
