@@ -323,6 +323,7 @@ FOR_UPDATE = ["row = Order.objects.select_for_update().get(id=id)", "if row.paid
         ("py", [*IN_LOCK, "    feed.zorble(id)"], [*IN_LOCK, "feed.zorble(id)"], Standing.UNKNOWN),
         ("py", [*IN_LOCK, "    log.info(id)"], [*IN_LOCK, "log.info(id)"], Standing.HOLDS),
         ("py", ["with lock:", "    order.zorble()", *IN_LOCK[1:]], ["order.zorble()", *IN_LOCK], Standing.UNKNOWN),
+        ("py", [*IN_LOCK, "    escrow.release(cents)"], [*IN_LOCK, "escrow.release(cents)"], Standing.UNKNOWN),
         ("py", IN_TRY, IN_LOCK, Standing.HOLDS),
         ("py", IN_LOCK, IN_TRY, Standing.HOLDS),
         ("py", IN_TRY, ["if order.large: lock.acquire()", *IN_TRY[1:]], Standing.UNKNOWN),

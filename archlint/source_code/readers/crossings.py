@@ -115,7 +115,7 @@ class Crossings:
         if "accessors" not in trace.entry.module.grammar.traits:
             return False
         if value not in trace.variables and not trace.is_tested_or_returned(value):
-            return True  # it is an operand of a call that is judged itself
+            return True  # it is an operand of a call that is compared itself
         *_, root = value.chain()
         is_of_record = root.kind in ("input", "item") or any(owner.kind == "call" for owner in value.chain())
         return is_of_record and value.spelling in self._given

@@ -110,10 +110,9 @@ class LockEdit:
     def unlocked(self) -> Iterator[Term]:
         """Yield the head's steps that may have lost a lock, and the calls that may release it too early."""
         check = self._check
-        handling = {*self._before.acquisitions, *self._before.releases} - {*check.queries, check.writes[0]}
         for old in dict.fromkeys((*check.queries, *check.writes, *check.markers, *effects_in(check.trace))):
             new = self._pair.successor(old)
-            if new is None or old in handling:
+            if new is None or self._only_handles_lock(old):
                 continue
             is_held = self._is_held(old)
             for release in new_releases(old, self._before, new, self._after):
@@ -121,6 +120,12 @@ class LockEdit:
                     yield release
             if self._loses_lock(old, new) or self._leaves_block(old, new) or (is_held and self._is_detached(old, new)):
                 yield new.term
+
+    def _only_handles_lock(self, old: Step) -> bool:
+        """Return whether a step only takes or releases a lock, unlike a guarded `escrow.release(amount)`."""
+        if old in self._check.queries or old not in (*self._before.acquisitions, *self._before.releases):
+            return False
+        return old not in self._check.guarded_effects or _is_on_lock(old.term, self._pair.base)
 
     def _is_held(self, old: Step) -> bool:
         """Return whether the base may run a step under any lock or transaction."""
