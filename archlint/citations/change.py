@@ -5,16 +5,16 @@ from __future__ import annotations
 import os
 import posixpath
 from collections.abc import Iterator, Sequence
-from functools import cache, cached_property, lru_cache
+from functools import cache, cached_property, lru_cache, partial
 from itertools import product
 from typing import TYPE_CHECKING
 
-from archlint.citations.claims import claims_of
+from archlint.citations.claims import claims_of, declared_key
 from archlint.citations.described import DescribedCode
 from archlint.citations.following import FollowedSpan, Follower
 from archlint.citations.history import Commits
 from archlint.citations.locating import Locator, LostReason, Timeline
-from archlint.citations.migrations import added_drops, dropped_constraints
+from archlint.citations.migrations import added_drops, dropped_constraints, may_declare_constraints
 from archlint.citations.missing import is_missing
 from archlint.citations.new_work import WorkInCode, added_work
 from archlint.citations.references import References
@@ -35,7 +35,7 @@ from archlint.citations.watched_edits import drops_key, is_harmless
 from archlint.files.discovery import Source, may_cite_code
 from archlint.files.gitignore import Rules
 from archlint.files.revision import Difference, Revision
-from archlint.knowledge.languages import is_source_code, language_of
+from archlint.knowledge.languages import Language, is_source_code, language_of
 from archlint.manifest.citations import CitedValue
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import value_at
@@ -43,6 +43,7 @@ from archlint.records import replace
 from archlint.source_code.budget import RunBudget
 
 if TYPE_CHECKING:
+    from archlint.citations.constraint_text import PlacedConstraint
     from archlint.citations.verified_edits import TextEdits
 
 _FEW_FILES = 20
@@ -64,6 +65,7 @@ class CodeChange:
         self._base_locators: dict[tuple[str, str], Locator] = {}
         self._touched = cache(self._find_touched)
         self._follower = cache(self._follower_for)
+        self._sources = cache(self._find_sources)
 
     @cached_property
     def edits_source_code(self) -> bool:
@@ -107,12 +109,32 @@ class CodeChange:
         by_text = cache(lambda: list(self._text_edits(value, base, follower)))
         language = base.file_of(value).language
         edited = [self.before(path) for path in self.changed if language_of(path) == language and path in base.served]
-        references = References(value, base, edited, (self.after, self._folders_after), follower)
+        sources = partial(self._sources, language, base)
+        references = References(value, base, edited, (self.after, self._folders_after), follower, sources)
         if related := self._related_sources(value, base):
             edits = self._verified_edits(value, base, related, by_text, references)
         else:
             edits = by_text() or references.doubts()
-        return [*dropped_constraints(value, base, self._drops), *edits]
+        drops = list(dropped_constraints(value, base, self._drops))
+        if not drops and declared_key(value, base.data) is not None and all(edit.still_holds for edit in edits):
+            drops = references.lost_constraints(self._lost_constraints)
+        return [*drops, *edits]
+
+    def _find_sources(self, language: Language, base: Locator) -> list[str]:
+        """Return the base's production code in one language. Without git, only that beside a changed file is known."""
+        beside = (path for changed in self.changed for path in self._folders_before(posixpath.dirname(changed)))
+        paths = self._revision.paths if self._revision else sorted(set(beside))
+        suffixes = tuple(f".{suffix}" for suffix in language.suffixes)
+        return [path for path in paths if path.endswith(suffixes) and path in base.served]
+
+    @cached_property
+    def _lost_constraints(self) -> list[PlacedConstraint]:
+        paths = [path for path in self.changed if may_declare_constraints(path, self.before, self.after)]
+        if not paths:
+            return []
+        from archlint.citations.constraints import ConstraintChange
+
+        return ConstraintChange(paths, self.before, self.after, self._folders_before).lost
 
     @cached_property
     def _drops(self) -> list[CodeSpan]:

@@ -11,7 +11,7 @@ from archlint.citations.served import is_test
 from archlint.citations.snapshots import Snapshot
 from archlint.citations.spans import CodeSpan, extent_of
 from archlint.citations.touched import CodeVerdict, EditedCitation
-from archlint.knowledge.languages import language_of
+from archlint.knowledge.languages import is_source_code, language_of
 from archlint.manifest.citations import CitedValue
 
 _DROP = r"(?i)(?:drop|remove|delete)[ _]*(?:unique|index|constraint|key\b|primary)"
@@ -22,6 +22,14 @@ _NAME_BY_POSITION = (
     r"""(?:create_(?:index|unique_constraint)\(\s*|->(?:unique|index)\((?:\[[^\]]*\]|[^,\[]*),\s*)["'](\w+)"""
 )
 _TYPICAL_NAME = r"(?i)\b((?:ix|idx|uq|ux|uk|uniq|unique|index)_\w+|\w+_(?:idx|uniq|unique|index))\b"
+
+
+def may_declare_constraints(path: str, before: Snapshot, after: Snapshot) -> bool:
+    """Return whether a changed file may be a model, a schema or a migration with a constraint."""
+    is_code = is_source_code(path) or path.endswith((".sql", ".prisma"))
+    if not is_code or is_test(path):
+        return False
+    return any(re.search(rf"{_CONSTRAINT}|@id\b|OneToOne|AlterField", side(path).text) for side in (before, after))
 
 
 def added_drops(path: str, before: Snapshot, after: Snapshot) -> Iterator[CodeSpan]:

@@ -3,30 +3,41 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Container, Iterable, Iterator, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from functools import cached_property, lru_cache
+from typing import TYPE_CHECKING
 
 from archlint.citations.claims import claims_of, declared_key
 from archlint.citations.following import FollowedSpan, Follower
 from archlint.citations.locating import Locator
+from archlint.citations.nearby import nearest_paths
 from archlint.citations.signs import signs_of
 from archlint.citations.snapshots import FolderLister, Snapshot
 from archlint.citations.source_files import CodeFile, lines_gained
-from archlint.citations.spans import CodeSpan, extent_of
+from archlint.citations.spans import MAX_EXTENT, CodeSpan, extent_of
 from archlint.citations.touched import CodeVerdict, EditedCitation, edit_with
 from archlint.knowledge.words import word_set
 from archlint.manifest.citations import CitedValue
 from archlint.records import NamedTuple, replace
 from archlint.source_code.readers.outcomes import Happening
+from archlint.source_code.retries.neighbours import import_name
+
+if TYPE_CHECKING:
+    from archlint.citations.constraint_text import PlacedConstraint
+    from archlint.source_code.references.cited_code import ChangedReference, CitedCode
+    from archlint.source_code.references.dependencies import Dependencies
+    from archlint.source_code.syntax.codebase import Codebase
 
 _DEFINED = re.compile(
     r"\bdef (?:self\.)?(\w+)"
     r"|(?:(?<![.\w])|(?<=exports\.))(\w++)(?:<[^()]{0,120}>)?(?:\(|(?:: [^=()]{0,120})? :?= | \{ get)"
 )
 """What a line may define, as in `def pay`, `pay(`, `PAY = ` or `Pay { get`."""
-_CLASS = re.compile(r"\b(?:class|module) (\w+)")
+_CLASS = re.compile(r"\b(?:class|module|enum) (\w+)")
 _CALLED = re.compile(r"(?<=\.)\w++|(?<!\w)\w++(?=[?!]?[(<])")
 _CONTAINER = re.compile(r"\s*(?:\w+ ){0,4}?(?:class|module|namespace|trait|interface|record|struct)\b|(?:const|var) \(")
+
+_Edit = tuple[Happening, tuple[str, int] | None]
 
 
 class _FunctionNames(NamedTuple):
@@ -38,7 +49,10 @@ class _FunctionNames(NamedTuple):
 
 
 class References:
-    """The other code that a citation of the `base` may depend on, among the base's `edited` files."""
+    """The other code that a citation of the `base` may depend on, among the base's `edited` files.
+
+    `list_sources` returns the paths of all production code in its language.
+    """
 
     def __init__(
         self,
@@ -47,42 +61,93 @@ class References:
         edited: Sequence[CodeFile],
         after: tuple[Snapshot, FolderLister],
         follower: Follower,
+        list_sources: Callable[[], Sequence[str]],
     ) -> None:
         self._value = value
         self._base = base
         self._edited = edited
         self._after, self._folders_after = after
         self._follower = follower
+        self._list_sources = list_sources
+        self._key = declared_key(value, base.data)
 
     def doubts(self, traced: Container[object] = (), *, is_read: bool = False) -> list[EditedCitation]:
         """Return a doubt for the first such edit outside the `traced` definitions.
 
         If the value `is_read`, its reader has compared the statements of the cited function.
         """
-        span = self._span
-        paths = self._paths_near(span) if span else frozenset()
-        if span is None or not paths:
+        span = self._span if self._may_be_affected else None
+        if span is None:
             return []
         from archlint.citations.verification import why_unverifiable
         from archlint.source_code.syntax.nodes import UNVERIFIABLE
 
         try:
-            first = next(self._edits(span, paths, traced, is_read=is_read), None)
+            first = next(self._edits(span, traced, is_read=is_read), None)
         except UNVERIFIABLE as error:
             doubt = self._doubt(span, Happening.OVERRIDDEN, None)
             return [replace(doubt, why_watched=why_unverifiable(error, span.file.path))]
         return [self._doubt(span, *first)] if first else []
 
+    def lost_constraints(self, lost: Sequence[PlacedConstraint]) -> list[EditedCitation]:
+        """Return a doubt for the first of these constraints that a cited safeguard may rely on."""
+        span = self._span if lost else None
+        if span is None:
+            return []
+        from archlint.citations.constraints import ConstraintUse
+
+        use = ConstraintUse(self._code_behind(span), self._key or "", span.file.path)
+        # An edit of the cited lines is reported anyway.
+        others = (found for found in lost if found.file.path != span.file.path or found.line not in span.lines)
+        places = [(found.file.path, found.line) for found in others if use.relies_on(found.constraint)]
+        return [self._doubt(span, Happening.CONSTRAINT, place) for place in places[:1]]
+
+    def _code_behind(self, span: CodeSpan) -> str:
+        """Return the text of a safeguard, and of what it is computed from, including helpers."""
+        from archlint.source_code.syntax.nodes import UNVERIFIABLE
+
+        def text_of(file: CodeFile, lines: Iterable[int]) -> str:
+            return "\n".join(file.lines[line] for line in sorted(set(lines)) if line < len(file.lines))
+
+        texts = [text_of(span.file, span.lines)]
+        try:
+            for cited in self._cited_code(span, frozenset()):
+                texts.append(text_of(span.file, (node.line for node in (*cited.inputs, *cited.checking_nodes))))
+                helpers = self._dependencies_of(cited).definitions
+                texts += (text_of(self._base.timeline.files(found.module.path), found.lines) for found in helpers)
+        except UNVERIFIABLE:
+            return "\n".join(span.file.lines)
+        return "\n".join(texts)
+
     @cached_property
     def _span(self) -> CodeSpan | None:
-        """Return the cited code, or None if it is lost or has no reader, or if no edit has a name of its file."""
-        if not self._edited or not claims_of(self._value, self._base.data):
-            return None
-        file = self._base.file_of(self._value)
-        if not file.problem and not any(self._may_share_a_name(file, other) for other in self._edited):
-            return None
+        """Return the cited code, or None if it is lost."""
         located = self._base.locate(self._value)
         return located.new if isinstance(located, FollowedSpan) else None
+
+    @cached_property
+    def _may_be_affected(self) -> bool:
+        """Return whether the value has a reader, and an edit has a name of its file, or of one near a safeguard."""
+        if not self._edited or not claims_of(self._value, self._base.data):
+            return False
+        file = self._base.file_of(self._value)
+        if file.problem or any(self._may_share_a_name(file, other) for other in self._edited):
+            return True
+        return self._key is not None and any(map(self._may_be_used_nearby, self._edited))
+
+    def _may_be_used_nearby(self, edited: CodeFile) -> bool:
+        if edited.problem or edited.signatures == self._after(edited.path).signatures:
+            return False
+        names = {import_name(edited.path), *_edited_functions(edited, self._after(edited.path)).defined}
+        texts = [self._base.timeline.files(path).text for path in self._nearby if path != edited.path]
+        return edited.path in self._nearby or any(name in text for name in names for text in texts)
+
+    @cached_property
+    def _nearby(self) -> list[str]:
+        file = self._base.file_of(self._value)
+        line = self._value.citation.first
+        code = "\n".join(file.text.split("\n")[max(0, line - MAX_EXTENT) : line + MAX_EXTENT])
+        return nearest_paths(file, code, self._list_sources())
 
     def _may_share_a_name(self, file: CodeFile, other: CodeFile) -> bool:
         """Return whether a file may use or define what is edited in another. It only needs the raw text."""
@@ -104,17 +169,36 @@ class References:
                 paths.add(file.path)
         return frozenset(paths)
 
-    def _edits(
-        self, span: CodeSpan, paths: frozenset[str], traced: Container[object], *, is_read: bool
-    ) -> Iterator[tuple[Happening, tuple[str, int]]]:
+    @property
+    def _before(self) -> Codebase:
+        from archlint.citations.homes import codebase_of
+
+        return codebase_of(self._base.timeline.files, self._base.timeline.folders)
+
+    def _cited_code(self, span: CodeSpan, paths: frozenset[str]) -> Iterator[CitedCode]:
+        """Yield the cited lines of each definition, with the change of the files at these paths."""
         from archlint.citations.homes import codebase_of, difference_of
-        from archlint.source_code.references import callers, helpers, safeguards
         from archlint.source_code.references.cited_code import CitedCode
 
-        before = codebase_of(self._base.timeline.files, self._base.timeline.folders)
-        difference = difference_of(before, codebase_of(self._after, self._folders_after), paths)
-        module = before.module(span.file.path)
+        difference = difference_of(self._before, codebase_of(self._after, self._folders_after), paths)
+        module = self._before.module(span.file.path)
         signs = [sign for claim in claims_of(self._value, self._base.data) for sign in signs_of(claim.path)]
+        for home in module.definitions_at(span.lines) if module else ():
+            yield CitedCode(home, span.lines, signs, self._key, difference)
+
+    def _dependencies_of(self, cited: CitedCode) -> Dependencies:
+        from archlint.source_code.references.dependencies import Dependencies
+
+        paths = [*self._nearby, *(file.path for file in self._edited)]
+        return Dependencies(cited.inputs, cited.home, self._before, paths)
+
+    def _edits(
+        self, span: CodeSpan, traced: Container[object], *, is_read: bool
+    ) -> Iterator[_Edit]:
+        from archlint.source_code.references import callers, helpers, safeguards
+        from archlint.source_code.references.dependencies import edited_dependencies
+        from archlint.source_code.references.returned_claims import ReturnedClaim
+
         searches = (
             helpers.edited_imports,
             helpers.edited_helpers,
@@ -122,13 +206,25 @@ class References:
             safeguards.lost_errors,
             safeguards.edited_markers,
         )
-        for home in module.definitions_at(span.lines) if module else ():
-            cited = CitedCode(home, span.lines, signs, declared_key(self._value, self._base.data), difference)
-            for reference in (reference for search in searches for reference in search(cited)):
-                if reference.definition not in traced:
-                    yield Happening.OVERRIDDEN, reference.place
-            for reference in () if is_read else safeguards.edited_key_statements(cited):
-                yield Happening.KEY_USE, reference.place
+
+        def untraced(happening: Happening, references: Iterable[ChangedReference]) -> Iterator[_Edit]:
+            return ((happening, found.place) for found in references if found.definition not in traced)
+
+        paths = self._paths_near(span)
+        if not paths and self._key is None:
+            return
+        for cited in self._cited_code(span, paths):
+            found = (reference for search in searches for reference in search(cited))
+            if self._key is None:
+                yield from untraced(Happening.OVERRIDDEN, found)
+                continue
+            dependencies = self._dependencies_of(cited)
+            possible = (reference for reference in found if not dependencies.rules_out(reference.definition))
+            yield from untraced(Happening.OVERRIDDEN, possible)
+            if not is_read:
+                yield from untraced(Happening.KEY_USE, safeguards.edited_key_statements(cited))
+            yield from untraced(Happening.ANSWER, ReturnedClaim(cited, traced, is_read=is_read).edits())
+            yield from untraced(Happening.DEPENDENCY, edited_dependencies(cited, dependencies))
 
     def _doubt(self, span: CodeSpan, happening: Happening, place: tuple[str, int] | None) -> EditedCitation:
         current = self._follower.follow(span).new
@@ -164,6 +260,8 @@ def _functions_at(lines: Iterable[int], file: CodeFile) -> _FunctionNames:
         block = file.block(heads[-1])
         defined.update("".join(match) for head in heads[-2:] for match in _DEFINED.findall(file.lines[head])[:2])
         code += file.lines[block.start : block.stop]
+        if _CONTAINER.match(file.lines[heads[-1]]):  # the members of a new class may override others
+            block = range(0)
     text = "\n".join(code)
     keywords = word_set("keyword in code")
     return _FunctionNames(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from functools import lru_cache
 
 from archlint.citations.source_files import CodeFile
@@ -39,6 +40,24 @@ def edits_caller(file: CodeFile, other: CodeFile, targets: set[str]) -> bool:
     used = set().union(*map(plain_words, callers))
     helpers = (code for code in _definitions_in(file) if not used.isdisjoint(_declared_names(code, file)))
     return not set(_definitions_in(other)).issuperset((*callers, *helpers))
+
+
+def edited_definitions(file: CodeFile, other: CodeFile) -> list[str]:
+    """Return the code of each definition that `file` has, and `other` doesn't."""
+    kept = set(_definitions_in(other))
+    return [code for code in _definitions_in(file) if code not in kept]
+
+
+def names_leading_to(file: CodeFile, definitions: Iterable[str]) -> set[str]:
+    """Return the names of some definitions of a file, and of those that use them."""
+    names = {name for code in definitions for name in _own_names(code, file)}
+    return names.union(*(_own_names(code, file) for code in _callers_in(file, names))) if names else names
+
+
+def _own_names(code: str, file: CodeFile) -> set[str]:
+    """Return the names in the head of a definition, without those of its calls and variables."""
+    head = next((line for line in code.split("\n") if not line.lstrip().startswith(("@", "[", "#["))), "")
+    return _declared_names(head, file) or plain_words(" ".join(head.split()[-1:]))
 
 
 def _callers_in(file: CodeFile, targets: set[str]) -> list[str]:

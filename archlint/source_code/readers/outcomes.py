@@ -51,6 +51,9 @@ class Happening(StrEnum):
     CALL_GONE = "the call that it applies to is gone"
     UNRESOLVED = "it may have moved into code that archlint can't follow"
     OVERRIDDEN = "other code that may affect it changed"
+    DEPENDENCY = "a helper or constant that it relies on changed"
+    ANSWER = "the check's result is now returned or used differently"
+    CONSTRAINT = "a unique constraint that it may rely on is gone or weaker"
     AMBIGUOUS = "the citation fits several places, and one of them changed"
 
 

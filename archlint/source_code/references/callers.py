@@ -11,12 +11,35 @@ from archlint.source_code.syntax.modules import CodeDefinition
 from archlint.source_code.syntax.nodes import SyntaxNode
 from archlint.source_code.syntax.statements import assigned_names, exits_of, shape_of, sources_of, variables_in
 from archlint.source_code.tracing.parameters import parameter_name
-from archlint.source_code.vocabulary import is_named, words_in
+from archlint.source_code.vocabulary import has_verb, is_named, words_in
+
+
+def edited_callers(cited: CitedCode) -> list[CodeDefinition]:
+    """Return the base's edited definitions that mention the cited one."""
+    home = cited.home
+    return [old for old in cited.difference.removed if old is not home and home.name and old.mentions(home.name)]
+
+
+def edited_reactions(cited: CitedCode) -> Iterator[ChangedReference]:
+    """Yield each caller that no longer calls a cited check, or that passes on its result or its errors differently."""
+    calls = _Calls(cited)
+    for old in edited_callers(cited):
+        new = cited.successor(old)
+        if new and not calls.reactions_in(old) <= calls.reactions_in(new):
+            # If the call is gone, a trace may find it in a helper. But it may not take the call for a check.
+            yield ChangedReference(None if new.mentions(cited.home.name) else old, new.place)
+
+
+def has_new_tests(caller: CodeDefinition, cited: CitedCode) -> bool:
+    """Return whether a caller now branches differently on the cited function's result."""
+    calls = _Calls(cited)
+    new = cited.successor(caller)
+    return new is None or calls.tests_in(caller) != calls.tests_in(new)
 
 
 def edited_users(cited: CitedCode) -> Iterator[ChangedReference]:
     home = cited.home
-    users = [old for old in cited.difference.removed if old is not home and home.name and old.mentions(home.name)]
+    users = edited_callers(cited)
     if not home.is_function:
         yield from _lost_reads(cited, users)
         return
@@ -60,11 +83,30 @@ class _Calls:
             edited = (call for call in calls if inputs[call] not in known)
             yield from (ChangedReference(old, (new.module.path, call.line)) for call in edited)
         place = (new.module.path, calls[0].line) if calls else new.place
-        if self._cited.key is not None and not _tests_of(old_calls, old) <= _tests_of(calls, new):
+        if self._cited.key is not None and not self.tests_in(old) <= self.tests_in(new):
             yield ChangedReference(old, place)
         is_returned = self._cited.key is None and any(node.kind == "exit" for node in self._cited.statements)
         if is_returned and calls and _calculations_with(old_calls, old) != _calculations_with(calls, new):
             yield ChangedReference(None, place)  # a reader may stop at a default, although its trace goes on
+
+    def tests_in(self, caller: CodeDefinition) -> set[Hashable]:
+        return _tests_of(self._calls_in(caller), caller)
+
+    def reactions_in(self, caller: CodeDefinition) -> set[Hashable]:
+        """Return the errors of each call after which the caller goes on, and each `return` with its result."""
+        calls = self._calls_in(caller)
+        results = _result_variables(calls, caller)
+        nodes = list(caller.node.walk())
+        reactions: set[Hashable] = set()
+        for call in calls:
+            around = (node for node in nodes if node.kind == "try" and _contains_call(node.children[0], [call]))
+            narrow = (node for node in around if not _writes_after(call, node.children[0]))
+            handlers = (catch for node in narrow for catch in node.children[2:])
+            reactions.add(frozenset(catch.name for catch in handlers if not exits_of(catch.children[0])))
+        for node in nodes:
+            if node.kind == "exit" and (_contains_call(node, calls) or _reads_variable(node, results)):
+                reactions.add((node.name, *(part.name for part in node.walk() if part.kind == "operation")))
+        return reactions
 
     def added_without_key(self, new: CodeDefinition) -> Iterator[ChangedReference]:
         """Yield a new call that passes null, the time or a random value where the key comes from."""
@@ -159,6 +201,10 @@ def _result_variables(calls: Sequence[SyntaxNode], caller: CodeDefinition) -> se
         if names and _contains_call(node, calls):
             results.update(names)
     return results
+
+
+def _writes_after(call: SyntaxNode, block: SyntaxNode) -> bool:
+    return any(node.kind == "call" and node.line > call.line and has_verb("writes", node.name) for node in block.walk())
 
 
 def _contains_call(node: SyntaxNode, calls: Sequence[SyntaxNode]) -> bool:

@@ -19,10 +19,10 @@ _COMMON_VERBS = ("writes", "reads", "fetches", "sets")
 
 
 class ChangedReference(NamedTuple):
-    """An edit that shows at `place` in the head. A trace covers it if it follows `definition` of the base."""
+    """An edit that shows at `place` in the head, if anywhere. A trace covers it if it follows the base's `definition`."""
 
     definition: CodeDefinition | None
-    place: CodeLine
+    place: CodeLine | None
 
 
 class CitedCode:
@@ -88,6 +88,21 @@ class CitedCode:
         setters = filter(self.has_sign, self.calls)
         return [*calls, *constants, *setters]
 
+    @cached_property
+    def inputs(self) -> list[SyntaxNode]:
+        """Return all that a safeguard is computed from in its own function. A cited call may be the check itself."""
+        roots = self._values_and_tests()
+        if not self.tests and not self.settings:
+            roots = [*roots, *self.calls]
+        return sources_of(roots, self.home.node)
+
+    @property
+    def checking_nodes(self) -> list[SyntaxNode]:
+        """Return the nodes of each `try` that has cited code, whose insert and handler are one check."""
+        blocks = (node for node in self.home.node.walk() if node.kind == "try")
+        cited = (block for block in blocks if any(node.line in self.lines for node in block.walk()))
+        return sources_of([*self.nodes, *cited], self.home.node)
+
     def _values_and_tests(self) -> list[SyntaxNode]:
         """Return the settings, or else the cited conditions, their variables and what the cited lines assign."""
         tests = self.tests
@@ -121,14 +136,17 @@ class CitedCode:
         if receiver.kind == "name" and receiver.name in user.imports and not definition.owner:
             # `stripe.NewClient` isn't the application's `NewClient`.
             return module.path in self.difference.before.paths_for(user, receiver.name)
-        name = definition.name
-        is_common = len(words_in(name)) == 1 and any(has_verb(kind, name) for kind in _COMMON_VERBS)
-        if user is module or not is_common:
+        if user is module or not is_common(definition.name):
             return True
         # Many classes have a `create`, so the user must also name this one, its file or its interface.
         text = user.text.lower().replace("_", "").replace("-", "")
         owners = (definition.owner, stem_of(module.path), *module.bases.get(definition.owner, ()))
         return any(owner and plain(owner) in text for owner in owners)
+
+
+def is_common(name: str) -> bool:
+    """Return whether many classes have a method of this name, such as `create`."""
+    return len(words_in(name)) == 1 and any(has_verb(kind, name) for kind in _COMMON_VERBS)
 
 
 def stem_of(path: str) -> str:

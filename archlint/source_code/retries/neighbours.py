@@ -11,6 +11,9 @@ from archlint.knowledge.languages import is_source_code
 from archlint.source_code.retries.signs import has_sign, may_retry, may_write, stem_of
 from archlint.source_code.vocabulary import plain
 
+_CONDITION = re.compile(r"(?m)(?:\b(?:if|elif|elsif|unless|and|or|not)\b|&&|\|\|).*+|= [\w$.>!?-]++(?:\(\))?;?$")
+"""A test, a line of a longer one, or the assignment of a member that may be tested later."""
+
 
 class FileNeighbours:
     def __init__(self, paths: Iterable[str], read: Callable[[str], str]) -> None:
@@ -21,6 +24,7 @@ class FileNeighbours:
         self.used_by = cache(self._find_used)
         self._implementations = cache(lambda path: tuple(self._find_implementations(path)))
         self._folders_with = cache(self._group_by_folder)
+        self._tested_in = cache(lambda path: plain_words(" ".join(_CONDITION.findall(read(path)))))
         self._may_write = cache(lambda path: may_write(read(path)))
 
     def writes_near(self, path: str) -> set[str]:
@@ -39,6 +43,14 @@ class FileNeighbours:
         """Return the files with a possible write that may use this file. It reads all files."""
         writing = (other for paths in self._paths_by_name.values() for other in paths if self._may_write(other))
         return {other for other in writing if path in self.used_by(other)}
+
+    def routes_testing(self, names: set[str]) -> set[str]:
+        """Return the files near a possible write that have one of these plain names in a condition. It reads all."""
+        paths = [path for paths in self._paths_by_name.values() for path in paths]
+        if not any(map(self._may_write, paths)):
+            return set()
+        routes = (path for path in paths if self._may_write(path) or may_retry(self._read(path)))
+        return {path for path in routes if not names.isdisjoint(self._tested_in(path)) and self.writes_near(path)}
 
     def _find_used(self, path: str) -> frozenset[str]:
         words = plain_words(self._read(path))

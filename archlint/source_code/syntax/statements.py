@@ -48,14 +48,15 @@ def shape_of(statement: SyntaxNode) -> Hashable:
 
 def has_same_statements(old: SyntaxNode, new: SyntaxNode) -> bool:
     """Return whether two definitions only differ in their logging."""
-    return _outline_of(old) == _outline_of(new)
+    return outline_of(old) == outline_of(new)
 
 
-def _outline_of(definition: SyntaxNode) -> list[Hashable]:
+def outline_of(definition: SyntaxNode) -> Hashable:
+    """Return what identifies a definition regardless of its formatting and logging."""
     # The size of each block tells which statements are in it.
     blocks = (node for node in definition.walk() if node.kind == "block")
     sizes = [sum(not _is_logging(statement) for statement in block.children) for block in blocks]
-    return [*map(shape_of, statements_in(definition)), *sizes]
+    return (*map(shape_of, statements_in(definition)), *sizes)
 
 
 def _label_of(node: SyntaxNode) -> Hashable:

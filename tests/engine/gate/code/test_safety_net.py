@@ -14,7 +14,9 @@ pytestmark = [pytest.mark.usefixtures("repository"), pytest.mark.tier("ci")]
 
 TEXT = ("check", "--new-since", "HEAD", "--fail-on", "warning")
 PROGRAMS = {
-    program["id"]: program for program in yaml.safe_load(Path(__file__).with_name("safety_net.yaml").read_text("utf-8"))
+    program["id"]: program
+    for name in ("safety_net.yaml", "relied_on.yaml")
+    for program in yaml.safe_load(Path(__file__).with_name(name).read_text("utf-8"))
 }
 EDITS = [
     pytest.param(name, expected, steps, id=f"{name}: {what}")
