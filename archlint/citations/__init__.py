@@ -10,6 +10,8 @@ Code is only read. Cited lines can hold secrets, so nothing here runs, caches or
   `verification.py` checks them in one revision, and `verified_edits.py` in a change. These four load a parser.
 - `safeguards.py` and `numbers.py` are the text fallback for other values. `migrations.py` finds dropped constraints.
   `watched_edits.py` refines the text's edits, and `references.py` adds those of code that shares a name with it.
+  `nearby.py` chooses the files for a safeguard's helpers. `constraint_text.py` reads unique constraints, and
+  `constraints.py` finds those that a safeguard loses.
 - `change.py` has all that one change does to cited code, `new_work.py` what it adds, and `audit.py` what is stale.
   `job_files.py` and `work_context.py` tell new work from helpers and log records.
 - `new_retries.py` finds the writes that a change lets a retry duplicate, if `retry_focus.py` sees a sign of one.

@@ -4,15 +4,18 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Collection, Hashable, Mapping, Sequence
+from functools import cache
 
 from archlint.citations.pairing import unpaired
 from archlint.citations.snapshots import Snapshot
 from archlint.citations.spans import CodeSpan, extent_of, span_of
+from archlint.citations.text_callers import guarding_names
 from archlint.files.log import debug
 from archlint.knowledge.languages import is_source_code
 from archlint.records import NamedTuple
 from archlint.source_code.retries.application import ApplicationCode
-from archlint.source_code.retries.detector import RetriedWrite, RetriedWrites, retried_writes
+from archlint.source_code.retries.detector import Doubt, RetriedWrite, RetriedWrites, retried_writes
+from archlint.source_code.retries.neighbours import tested_words
 
 
 class LocatedWrite(NamedTuple):
@@ -54,9 +57,23 @@ def added_retried_writes(
         added += (_located(write, after) for write in _writes_in(head) if unknown.isdisjoint(write.files))
         removed += (_located(write, before) for write in _writes_in(base))
     keys = _keys(before, after)
-    doubtful = (located for located in unpaired(added, removed, keys) if located.write.doubt)
+    sources = filter(is_source_code, (path for paths in heads for path in paths))
+    edits = ((before(path), after(path)) for path in sources if before(path).content != after(path).content)
+    guards = cache(lambda: {name for old, new in edits for name in guarding_names(old, new, lambda _: ())})
+    new = unpaired(added, removed, keys)
+    edited_guards = (located for located in added if located not in new and _has_edited_guard(located, guards, after))
+    doubtful = (located for located in (*new, *edited_guards) if located.write.doubt)
     # A doubt that becomes certain is a new risk.
     return [*unpaired(_certain(added), _certain(removed), keys), *doubtful]
+
+
+def _has_edited_guard(located: LocatedWrite, names: Callable[[], set[str]], files: Snapshot) -> bool:
+    """Return whether a guard can't be evaluated, and a test before the write has one of the edited `names`."""
+    if located.write.doubt is not Doubt.GUARD:
+        return False
+    path, line = located.write.place
+    code = [*files(path).lines[:line], *(files(other).text for other in located.write.files if other != path)]
+    return not names().isdisjoint(tested_words("\n".join(code)))
 
 
 def _writes_in(found: RetriedWrites) -> tuple[RetriedWrite, ...]:

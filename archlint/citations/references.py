@@ -15,12 +15,13 @@ from archlint.citations.signs import signs_of
 from archlint.citations.snapshots import FolderLister, Snapshot
 from archlint.citations.source_files import CodeFile, lines_gained
 from archlint.citations.spans import MAX_EXTENT, CodeSpan, extent_of
+from archlint.citations.text_callers import edited_definitions, names_leading_to
 from archlint.citations.touched import CodeVerdict, EditedCitation, edit_with
 from archlint.knowledge.words import word_set
 from archlint.manifest.citations import CitedValue
 from archlint.records import NamedTuple, replace
 from archlint.source_code.readers.outcomes import Happening
-from archlint.source_code.retries.neighbours import import_name
+from archlint.source_code.retries.neighbours import import_name, plain_words
 
 if TYPE_CHECKING:
     from archlint.citations.constraint_text import PlacedConstraint
@@ -34,6 +35,7 @@ _DEFINED = re.compile(
 )
 """What a line may define, as in `def pay`, `pay(`, `PAY = ` or `Pay { get`."""
 _CLASS = re.compile(r"\b(?:class|module|enum) (\w+)")
+_ACCESSOR = re.compile(r"^(?:scope|get)|attribute$")
 _CALLED = re.compile(r"(?<=\.)\w++|(?<!\w)\w++(?=[?!]?[(<])")
 _CONTAINER = re.compile(r"\s*(?:\w+ ){0,4}?(?:class|module|namespace|trait|interface|record|struct)\b|(?:const|var) \(")
 
@@ -109,12 +111,15 @@ class References:
         def text_of(file: CodeFile, lines: Iterable[int]) -> str:
             return "\n".join(file.lines[line] for line in sorted(set(lines)) if line < len(file.lines))
 
+        files = self._base.timeline.files
         texts = [text_of(span.file, span.lines)]
         try:
             for cited in self._cited_code(span, frozenset()):
-                texts.append(text_of(span.file, (node.line for node in (*cited.inputs, *cited.checking_nodes))))
-                helpers = self._dependencies_of(cited).definitions
-                texts += (text_of(self._base.timeline.files(found.module.path), found.lines) for found in helpers)
+                nodes = (*cited.inputs, *cited.checking_nodes)
+                texts.append(text_of(span.file, (node.line for node in nodes if node.name)))
+                dependencies = self._dependencies_of(cited)
+                texts += (text_of(files(found.module.path), found.lines) for found in dependencies.definitions)
+                texts += (f"new {name}" for name in dependencies.base_classes)  # a model inherits their fields
         except UNVERIFIABLE:
             return "\n".join(span.file.lines)
         return "\n".join(texts)
@@ -136,11 +141,18 @@ class References:
         return self._key is not None and any(map(self._may_be_used_nearby, self._edited))
 
     def _may_be_used_nearby(self, edited: CodeFile) -> bool:
-        if edited.problem or edited.signatures == self._after(edited.path).signatures:
+        """Return whether a nearby file has an edited name, or the cited file has one that leads to an edit."""
+        after = self._after(edited.path)
+        definitions = edited_definitions(edited, after)
+        if not definitions:
             return False
-        names = {import_name(edited.path), *_edited_functions(edited, self._after(edited.path)).defined}
-        texts = [self._base.timeline.files(path).text for path in self._nearby if path != edited.path]
-        return edited.path in self._nearby or any(name in text for name in names for text in texts)
+        words = plain_words(self._base.file_of(self._value).text)
+        # Laravel runs `scopePaid` for `paid`, and `getPaidAttribute` too.
+        if any({name, _ACCESSOR.sub("", name)} & words for name in names_leading_to(edited, definitions)):
+            return True
+        names = _edited_functions(edited, after).defined or {import_name(edited.path)}
+        texts = (self._base.timeline.files(path).text for path in self._nearby if path != edited.path)
+        return any(name in text for text in texts for name in names)
 
     @cached_property
     def _nearby(self) -> list[str]:
@@ -187,14 +199,13 @@ class References:
             yield CitedCode(home, span.lines, signs, self._key, difference)
 
     def _dependencies_of(self, cited: CitedCode) -> Dependencies:
-        from archlint.source_code.references.dependencies import Dependencies
+        from archlint.source_code.references.dependencies import Dependencies, SearchScope
 
-        paths = [*self._nearby, *(file.path for file in self._edited)]
-        return Dependencies(cited.inputs, cited.home, self._before, paths)
+        names = (_edited_functions(file, self._after(file.path)).defined for file in self._edited)
+        scope = SearchScope(self._nearby, [file.path for file in self._edited], frozenset().union(*names))
+        return Dependencies(cited.inputs, cited.home, self._before, scope)
 
-    def _edits(
-        self, span: CodeSpan, traced: Container[object], *, is_read: bool
-    ) -> Iterator[_Edit]:
+    def _edits(self, span: CodeSpan, traced: Container[object], *, is_read: bool) -> Iterator[_Edit]:
         from archlint.source_code.references import callers, helpers, safeguards
         from archlint.source_code.references.dependencies import edited_dependencies
         from archlint.source_code.references.returned_claims import ReturnedClaim

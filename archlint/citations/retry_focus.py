@@ -9,7 +9,7 @@ from itertools import islice
 from archlint.citations.snapshots import Snapshot
 from archlint.citations.source_files import CodeFile
 from archlint.citations.spans import definition_around
-from archlint.citations.text_callers import edited_definitions, edits_caller, entry_names, names_leading_to, writing_names
+from archlint.citations.text_callers import edits_caller, entry_names, guarding_names, writing_names
 from archlint.knowledge.languages import is_source_code
 from archlint.source_code.retries.neighbours import FileNeighbours
 from archlint.source_code.retries.signs import has_retry_loop, has_sign, may_retry, may_set_retries, may_write
@@ -18,11 +18,6 @@ from archlint.source_code.vocabulary import has_word
 _MAX_LINES = 50
 """Finding the function around a line takes a search, and a helper's file has few such lines."""
 _IMPORT = re.compile(r"(?:from|import|use|using) ")
-_PREDICATE = re.compile(
-    r"(?i:stat(?:e|us))|\b(?:[bB]ool(?:ean)?|[tT]rue|[fF]alse)\b|\bdef \w++\?|\b(?i:is|has|can|may|should|needs)[A-Z_]"
-    r"|\breturn\b.{0,200}?(?:[!=]=|\b(?:not|in|is)\b| !)|\A[\w ]{0,80}?\b[A-Z][A-Z_]++ ?[:=]"
-)
-"""A definition that tests a state or returns a flag, or a constant."""
 
 Edit = tuple[CodeFile, CodeFile]
 
@@ -51,17 +46,11 @@ def _files_on_routes(old: CodeFile, new: CodeFile, neighbours: FileNeighbours, a
     # No route passes through an interface, or a file that only creates the provider's client. But it may need them.
     files |= neighbours.writes_behind(new.path)
     if not files and has_sign("payment provider", _text_of(new, _lines_only_in(new, old))):
-        return neighbours.writes_using(new.path)
+        files = neighbours.writes_using(new.path)
     # Nor does one pass through a model, whose method or constant may be the write's guard.
-    if names := _guarding_names(old, new) | _guarding_names(new, old):
+    if names := guarding_names(old, new, lambda name: map(after, neighbours.having(name))):
         files |= neighbours.routes_testing(names)
     return files
-
-
-def _guarding_names(file: CodeFile, other: CodeFile) -> set[str]:
-    """Return the names by which a guard may reach the predicates and constants that only `file` has."""
-    edited = [code for code in edited_definitions(file, other) if _PREDICATE.search(code)]
-    return names_leading_to(file, edited)
 
 
 def _may_edit_route(old: CodeFile, new: CodeFile, neighbours: FileNeighbours, after: Snapshot) -> bool:

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from functools import lru_cache
+from itertools import islice
 
 from archlint.citations.source_files import CodeFile
 from archlint.source_code.retries.neighbours import import_name, plain_words
@@ -17,6 +18,14 @@ _FUNCTION = re.compile(r"\b(?:def|func|function) ++(?:self\.|\([^()\n]*+\) *+)?(
 _OTHER_NAME = re.compile(r"\b(?:as|import) +(\w+)|\b(\w++)[?!]? *+(?:[=:;(])")
 """An alias, a variable, a field or a method without a keyword."""
 _RUBY_NAME = re.compile(r"\A\s*+(?:(\w+) =|(?:scope|alias|alias_method|delegate) :?(\w+))")
+_CONSTANT = r"\A[\w ]{0,80}?\b([A-Z][A-Z_]++) ?[:=]"
+_PREDICATE = re.compile(
+    r"(?i:stat(?:e|us))|\b(?:[bB]ool(?:ean)?|[tT]rue|[fF]alse)\b|\bdef \w++\?|\b(?i:is|has|can|may|should|needs)[A-Z_]"
+    rf"|\breturn\b.{{0,200}}?(?:[!=]=|\b(?:not|in|is)\b| !)|{_CONSTANT}"
+)
+_MAX_PREDICATE_LINES = 15
+_MAX_USERS = 5
+_LAYOUT = re.compile(r"""[\s'",;()]""")
 _REMEMBERED_FILES = 256
 
 
@@ -43,15 +52,36 @@ def edits_caller(file: CodeFile, other: CodeFile, targets: set[str]) -> bool:
 
 
 def edited_definitions(file: CodeFile, other: CodeFile) -> list[str]:
-    """Return the code of each definition that `file` has, and `other` doesn't."""
-    kept = set(_definitions_in(other))
-    return [code for code in _definitions_in(file) if code not in kept]
+    """Return the code of each definition that `file` has, and `other` doesn't have in any layout."""
+    kept = {_LAYOUT.sub("", code) for code in _definitions_in(other)}
+    return [code for code in _definitions_in(file) if _LAYOUT.sub("", code) not in kept]
 
 
 def names_leading_to(file: CodeFile, definitions: Iterable[str]) -> set[str]:
     """Return the names of some definitions of a file, and of those that use them."""
-    names = {name for code in definitions for name in _own_names(code, file)}
-    return names.union(*(_own_names(code, file) for code in _callers_in(file, names))) if names else names
+    names = _names_of(definitions, file)
+    return names | _names_of(_callers_in(file, names), file)
+
+
+def guarding_names(old: CodeFile, new: CodeFile, using: Callable[[str], Iterable[CodeFile]]) -> set[str]:
+    """Return the names by which a guard may reach an edited constant, or a short function that returns a flag.
+
+    `using` returns the files that have a constant's name.
+    """
+    edited = list(filter(_is_short, edited_definitions(old, new)))
+    predicates = filter(_PREDICATE.search, (*edited, *edited_definitions(new, old)))
+    names = _names_of(edited, old) & _names_of(predicates, old)
+    constants = (name for code in edited for name in re.findall(_CONSTANT, code))
+    files = [old, *(file for name in constants for file in islice(using(name), _MAX_USERS))] if names else []
+    return names.union(*(_names_of(filter(_is_short, _callers_in(file, names)), file) for file in files))
+
+
+def _is_short(code: str) -> bool:
+    return code.count("\n") < _MAX_PREDICATE_LINES
+
+
+def _names_of(definitions: Iterable[str], file: CodeFile) -> set[str]:
+    return {name for code in definitions for name in _own_names(code, file)}
 
 
 def _own_names(code: str, file: CodeFile) -> set[str]:

@@ -13,7 +13,10 @@ SCHEMAS = {
         "class Receipt(Model):\n    order_id = CharField(\n        max_length=40,\n        unique=True,\n    )\n",
         [("        unique=True,\n", ""), ("True", "False")],
     ),
-    "one.py": ("class Receipt(Model):\n    order = OneToOneField(Basket, on_delete=CASCADE)\n", [("OneToOneField", "ForeignKey")]),
+    "one.py": (
+        "class Receipt(Model):\n    order = OneToOneField(Basket, on_delete=CASCADE)\n",
+        [("OneToOneField", "ForeignKey")],
+    ),
     "together.py": (
         'class Receipt(Model):\n    class Meta:\n        unique_together = [("order_id", "shop")]\n',
         [('"shop"', '"shop", "day"'), ("unique_together", "ordering")],
@@ -36,16 +39,26 @@ SCHEMAS = {
         [('"order_id"', '"order_id", "day"')],
     ),
     "Context.cs": (
-        "class Db {\n  void Build(B b) {\n    b.Entity<Receipt>()\n      .HasIndex(r => r.OrderId)\n      .IsUnique();\n  }\n}\n",
-        [("\n      .IsUnique()", ""), ("r.OrderId", "new { r.OrderId, r.Day }"), ("IsUnique()", 'IsUnique().HasFilter("live")')],
+        "class Db {\n  void Build(B b) {\n    b.Entity<Receipt>()\n      .HasIndex(r => r.OrderId)\n"
+        "      .IsUnique();\n  }\n}\n",
+        [
+            ("\n      .IsUnique()", ""),
+            ("r.OrderId", "new { r.OrderId, r.Day }"),
+            ("IsUnique()", 'IsUnique().HasFilter("live")'),
+        ],
     ),
-    "Receipt.cs": ("[Index(nameof(OrderId), IsUnique = true)]\npublic class Receipt {\n}\n", [(", IsUnique = true", "")]),
+    "Receipt.cs": (
+        "[Index(nameof(OrderId), IsUnique = true)]\npublic class Receipt {\n}\n",
+        [(", IsUnique = true", "")],
+    ),
     "gorm.go": (
-        'package m\ntype Receipt struct {\n\tOrderID string `gorm:"size:40;uniqueIndex:once"`\n\tDay int `gorm:""`\n}\n',
+        'package m\ntype Receipt struct {\n\tOrderID string `gorm:"size:40;uniqueIndex:once"`\n'
+        '\tDay int `gorm:""`\n}\n',
         [("uniqueIndex:once", "index"), ('gorm:""', 'gorm:"uniqueIndex:once"')],
     ),
     "ent.go": (
-        'package m\nfunc (Receipt) Indexes() []ent.Index {\n\treturn []ent.Index{\n\t\tindex.Fields("order_id").\n\t\t\tUnique(),\n\t}\n}\n',
+        "package m\nfunc (Receipt) Indexes() []ent.Index {\n\treturn []ent.Index{\n"
+        '\t\tindex.Fields("order_id").\n\t\t\tUnique(),\n\t}\n}\n',
         [(".\n\t\t\tUnique()", ""), ('"order_id"', '"order_id", "day"')],
     ),
     "column.ts": (
@@ -53,12 +66,18 @@ SCHEMAS = {
         [("true", "false")],
     ),
     "decorator.ts": ("class Receipt {\n  @Unique\n  @Column\n  orderId: string;\n}\n", [("  @Unique\n", "")]),
-    "class.ts": ('@Entity()\n@Index(["orderId"], { unique: true })\nexport class Receipt {\n}\n', [('"orderId"', '"orderId", "day"')]),
+    "class.ts": (
+        '@Entity()\n@Index(["orderId"], { unique: true })\nexport class Receipt {\n}\n',
+        [('"orderId"', '"orderId", "day"')],
+    ),
     "mongoose.js": (
         "const receiptSchema = new Schema({\n  orderId: { type: String, unique: true },\n  note: String,\n});\n",
         [(", unique: true", "")],
     ),
-    "schema.prisma": ("model Receipt {\n  orderId String @unique\n  day Int\n}\n", [(" @unique", ""), ("@unique\n", "\n  @@unique([orderId, day])\n")]),
+    "schema.prisma": (
+        "model Receipt {\n  orderId String @unique\n  day Int\n}\n",
+        [(" @unique", ""), ("@unique\n", "\n  @@unique([orderId, day])\n")],
+    ),
     "schema.rb": (
         'create_table "receipts", force: :cascade do |t|\n  t.index ["order_id"], name: "once", unique: true\nend\n',
         [(", unique: true", ""), ('"order_id"', '"order_id", "day"'), ("true", 'true, where: "live"')],
@@ -110,7 +129,11 @@ def test_only_weakening_the_guards_own_constraint_counts(path, old, new):
     [
         ("field.py", "40", "80"),
         ("field.py", "max_length=40", 'help_text="Who pays"'),
-        ("field.py", "        unique=True,\n    )\n", '    )\n    class Meta:\n        unique_together = ["order_id"]\n'),
+        (
+            "field.py",
+            "        unique=True,\n    )\n",
+            '    )\n    class Meta:\n        unique_together = ["order_id"]\n',
+        ),
         ("meta.py", "once", "only_once"),
         ("schema.rb", "once", "only_once"),
         ("gorm.go", "40", "80"),
@@ -145,20 +168,47 @@ EARLIER = {"db/1.sql": "CREATE UNIQUE INDEX once ON receipts (order_id);\nCREATE
         ("2.rb", "def change\n  remove_index :receipts, column: :order_id, unique: true\nend", True),
         ("2.rb", "def change\n  remove_index :receipts, :day\nend", False),
         ("2.rb", "def change\n  remove_index :refunds, :order_id\nend", False),
-        ("2.rb", "def up\n  remove_index :receipts, :order_id\n  add_index :receipts, :order_id, unique: true\nend", False),
-        ("2.rb", "def up\n  add_index :receipts, :order_id, unique: true\nend\ndef down\n  remove_index :receipts, :order_id\nend", False),
-        ("2.rb", "def up\n  remove_index :receipts, :order_id\nend\ndef down\n  add_index :receipts, :order_id, unique: true\nend", True),
-        ("2.py", 'ops = [\n    migrations.RemoveConstraint(\n        model_name="receipt",\n        name="single",\n    ),\n]', True),
+        (
+            "2.rb",
+            "def up\n  remove_index :receipts, :order_id\n  add_index :receipts, :order_id, unique: true\nend",
+            False,
+        ),
+        (
+            "2.rb",
+            "def up\n  add_index :receipts, :order_id, unique: true\nend\ndef down\n"
+            "  remove_index :receipts, :order_id\nend",
+            False,
+        ),
+        (
+            "2.rb",
+            "def up\n  remove_index :receipts, :order_id\nend\ndef down\n"
+            "  add_index :receipts, :order_id, unique: true\nend",
+            True,
+        ),
+        (
+            "2.py",
+            'ops = [\n    migrations.RemoveConstraint(\n        model_name="receipt",\n'
+            '        name="single",\n    ),\n]',
+            True,
+        ),
         ("2.py", 'ops = [migrations.RemoveConstraint(model_name="refund", name="single")]', False),
         ("2.py", 'ops = [migrations.AlterField(model_name="receipt", name="order_id", field=CharField())]', True),
-        ("2.py", 'ops = [migrations.AlterField(model_name="receipt", name="order_id", field=CharField(unique=True))]', False),
+        (
+            "2.py",
+            'ops = [migrations.AlterField(model_name="receipt", name="order_id", field=CharField(unique=True))]',
+            False,
+        ),
         ("2.py", 'ops = [migrations.AlterField(model_name="receipt", name="note", field=CharField())]', False),
         ("2.py", 'ops = [migrations.AlterUniqueTogether(name="receipt", unique_together=set())]', True),
         ("2.py", 'ops = [migrations.AlterUniqueTogether(name="receipt", unique_together={("code", "day")})]', False),
         ("2.py", 'def upgrade():\n    op.drop_constraint("single", "receipts", type_="unique")', True),
         ("2.py", 'def upgrade():\n    op.drop_constraint("single", "refunds", type_="unique")', False),
         ("2.php", "<?php\nSchema::table('receipts', function ($t) {\n    $t->dropUnique(['order_id']);\n});", True),
-        ("2.js", 'exports.up = async (q) => {\n  await q.removeConstraint("receipts", "receipts_order_id_key");\n};', True),
+        (
+            "2.js",
+            'exports.up = async (q) => {\n  await q.removeConstraint("receipts", "receipts_order_id_key");\n};',
+            True,
+        ),
         ("2.ts", 'async function up(q) {\n  await q.query(`DROP INDEX "once"`);\n}', True),
         ("2.cs", 'void Up(B b) {\n  b.DropIndex(name: "IX_Receipts_OrderId", table: "Receipts");\n}', True),
     ],

@@ -19,7 +19,7 @@ _COMMON_VERBS = ("writes", "reads", "fetches", "sets")
 
 
 class ChangedReference(NamedTuple):
-    """An edit that shows at `place` in the head, if anywhere. A trace covers it if it follows the base's `definition`."""
+    """An edit that may show at `place` in the head. A trace covers it if it follows `definition` of the base."""
 
     definition: CodeDefinition | None
     place: CodeLine | None

@@ -5,7 +5,7 @@ from __future__ import annotations
 import posixpath
 import re
 from collections.abc import Hashable, Iterable, Iterator, Sequence
-from functools import cache, cached_property
+from functools import cache, cached_property, lru_cache
 
 from archlint.records import NamedTuple
 from archlint.source_code.budget import spend
@@ -20,7 +20,10 @@ from archlint.source_code.vocabulary import has_verb, has_word, is_named, plain,
 
 _MAX_HOPS = 4
 """The helper that the safeguard calls, two more, and a constant."""
-_ENUM = re.compile(r"\benum\b([^{\[\n]{0,120}+)\s{0,80}+[{\[]([^}\]]{0,9000}+)")
+_SHORT_FILE = 4000
+"""Characters."""
+_REMEMBERED_FILES = 256
+_ENUM = re.compile(r"enum\b(?<!\wenum)([^{\[\n]{0,120}+)\s{0,80}+[{\[]([^}\]]{0,9000}+)")
 _ACCESSOR = re.compile(r"^(?:scope|get)(?=[A-Z])|(?<=[a-z])Attribute$")
 """Laravel runs `scopePaid` for `paid()`, and `getIsPaidAttribute` for `is_paid`."""
 
@@ -34,6 +37,14 @@ class Dependency(NamedTuple):
     definition: CodeDefinition | None
 
 
+class SearchScope(NamedTuple):
+    """The files to search: those `near` the safeguard and the `edited` ones, whose edits define these `names`."""
+
+    near: Sequence[str]
+    edited: Sequence[str]
+    names: frozenset[str]
+
+
 def edited_dependencies(cited: CitedCode, old: Dependencies) -> Iterator[ChangedReference]:
     """Yield each dependency that is edited or deleted, and each definition that may now take the place of one.
 
@@ -41,10 +52,10 @@ def edited_dependencies(cited: CitedCode, old: Dependencies) -> Iterator[Changed
     """
     difference = cited.difference
     home = cited.home
-    new_home = cited.successor(home)
+    new_home = cited.successor(home) if old.may_be_edited else None
     if new_home is None:
         return
-    new = Dependencies(cited.inputs, new_home, difference.after, old.paths)
+    new = Dependencies(cited.inputs, new_home, difference.after, old.scope)
     for name, before in old.by_name.items():
         after = new.by_name.get(name, [])
         lost = _only_in(before, after)
@@ -68,16 +79,18 @@ def _only_in(dependencies: Sequence[Dependency], others: Sequence[Dependency]) -
 
 
 class Dependencies:
-    """What the `nodes` of `home` may use, directly or through helpers, in its imports and in the files at `paths`."""
+    """What the `nodes` of `home` may use, directly or through helpers, in its imports and in the `scope`."""
 
-    def __init__(self, nodes: Sequence[SyntaxNode], home: CodeDefinition, code: Codebase, paths: Sequence[str]) -> None:
-        self.paths = paths
+    def __init__(self, nodes: Sequence[SyntaxNode], home: CodeDefinition, code: Codebase, scope: SearchScope) -> None:
+        self.scope = scope
+        self._paths = list(dict.fromkeys((home.module.path, *scope.near, *scope.edited)))
+        self._parsed = {home.module}
         self._nodes = nodes
         self._home = home
         self._code = code
         self._in_other_classes: set[CodeDefinition] = set()
         self._lineage = cache(self._find_lineage)
-        self._modules_defining = cache(self._find_modules)
+        self._paths_defining = cache(self._find_paths)
 
     @cached_property
     def by_name(self) -> dict[str, list[Dependency]]:
@@ -98,6 +111,20 @@ class Dependencies:
         return found
 
     @property
+    def may_be_edited(self) -> bool:
+        """Return whether an edited file has a part in the result, or may gain one."""
+        if not self.scope.names.isdisjoint(name.rstrip("?!") for name in self.by_name):
+            return True
+        return any(module.path in self.scope.edited for module in self._parsed)
+
+    @property
+    def base_classes(self) -> list[str]:
+        """Return the names of all that the used classes extend."""
+        classes = frozenset().union(*(self._lineage(plain(name)) for name in self.by_name if name[0].isupper()))
+        bases = (bases for module in self._parsed for owner, bases in module.bases.items() if plain(owner) in classes)
+        return sorted({name for names in bases for name in names})
+
+    @property
     def definitions(self) -> list[CodeDefinition]:
         meanings = (meaning for meanings in self.by_name.values() for meaning in meanings)
         return [meaning.definition for meaning in meanings if meaning.definition]
@@ -110,7 +137,7 @@ class Dependencies:
         receiver = use.children[0] if use.children else EMPTY
         imported = user.module.imports.get(use.name) if receiver.kind == "empty" else None
         name = (imported.name if imported else use.name).rstrip("?!")
-        modules = self._modules_defining(name, user.module, receiver.name or use.name)
+        modules = self._modules_defining(name, user, receiver.name or use.name)
         namesakes = [found for module in modules for found in _declarations_of(name, module)]
         if receiver.kind == "empty":
             chosen = self._without_receiver(use, user, namesakes)
@@ -124,14 +151,30 @@ class Dependencies:
             yield from _enum_members(use, receiver, module)
             yield from _getter_blocks(use, module)
 
-    def _find_modules(self, name: str, user: ParsedModule, qualifier: str) -> list[ParsedModule]:
-        """Return the files that have the name other than after a dot. Only those are parsed."""
+    def _modules_defining(self, name: str, user: CodeDefinition, qualifier: str) -> list[ParsedModule]:
+        module = user.module
         # A Go package has too many files to read them all.
-        imported = () if "shared-folder" in user.grammar.traits else self._code.paths_for(user, qualifier)
-        spend(len(self.paths))
-        paths = dict.fromkeys((user.path, *imported, *self.paths))
-        defining = (path for path in paths if _may_define(name, self._code.read(path)))
-        return list(filter(None, map(self._code.module, defining)))
+        imported = () if "shared-folder" in module.grammar.traits else self._code.paths_for(module, qualifier)
+        own = (path for path in (module.path, *imported) if _may_define(name, self._code.read(path)))
+        paths = dict.fromkeys((*own, *self._paths_defining(name, is_direct=user is self._home)))
+        modules = list(filter(None, map(self._code.module, paths)))
+        self._parsed.update(modules)
+        return modules
+
+    def _find_paths(self, name: str, *, is_direct: bool) -> list[str]:
+        paths = self._paths if is_direct else self._paths_for_helpers
+        spend(len(paths))
+        return [path for path in paths if _may_define(name, self._code.read(path))]
+
+    @cached_property
+    def _paths_for_helpers(self) -> list[str]:
+        """Return the files that are short or edited, or that have an edited name. Others cost too much to parse."""
+
+        def is_worth_parsing(path: str) -> bool:
+            text = self._code.read(path)
+            return len(text) < _SHORT_FILE or path in self.scope.edited or any(map(text.__contains__, self.scope.names))
+
+        return list(filter(is_worth_parsing, self._paths))
 
     def _without_receiver(
         self, use: SyntaxNode, user: CodeDefinition, namesakes: Sequence[CodeDefinition]
@@ -195,6 +238,7 @@ class Dependencies:
         for current in pending:
             for path in self._paths_by_class.get(current, ()):
                 module = self._code.module(path)
+                self._parsed.update(filter(None, [module]))
                 bases = module.bases.items() if module else ()
                 parents = [plain(parent) for owner, names in bases if plain(owner) == current for parent in names]
                 lineage.update((current, *parents))
@@ -204,10 +248,16 @@ class Dependencies:
     @cached_property
     def _paths_by_class(self) -> dict[str, list[str]]:
         paths: dict[str, list[str]] = {}
-        for path in dict.fromkeys((self._home.module.path, *self.paths)):
-            for name in re.findall(r"\b(?:class|module|trait) (?:\w++::)*+([A-Z]\w*+)", self._code.read(path)):
+        for path in self._paths:
+            for name in _classes_in(self._code.read(path)):
                 paths.setdefault(plain(name), []).append(path)
         return paths
+
+
+@lru_cache(_REMEMBERED_FILES)
+def _classes_in(text: str) -> list[str]:
+    patterns = (rf"{keyword} (?:\w++::)*+([A-Z]\w*+)" for keyword in ("class", "module", "trait"))
+    return [name for pattern in patterns for name in re.findall(pattern, text)]
 
 
 def _nodes_of(definition: CodeDefinition) -> list[SyntaxNode]:
@@ -229,11 +279,10 @@ def _uses_among(nodes: Sequence[SyntaxNode], user: CodeDefinition) -> Iterator[S
 
 
 def _may_define(name: str, text: str) -> bool:
+    """Return whether a file has a name other than after a dot, or in that of a Laravel scope or accessor."""
     camel_case = "".join(map(str.capitalize, words_in(name)))
-    if f"scope{camel_case}(" in text or f"get{camel_case}Attribute(" in text:
+    if text.startswith("<?php") and (f"scope{camel_case}(" in text or f"get{camel_case}Attribute(" in text):
         return True
-    if name not in text:
-        return False
     pattern = rf"{re.escape(name)}\b(?:(?<![\w.>].{{{len(name)}}})|(?<=def self\..{{{len(name)}}})|(?= =))"
     return re.search(pattern, text) is not None
 
@@ -285,15 +334,21 @@ def _is_exported_by(qualifier: str, definition: CodeDefinition, user: CodeDefini
     return stem_of(path) in names or posixpath.basename(posixpath.dirname(path)) in names
 
 
+@lru_cache(_REMEMBERED_FILES)
+def _enums_in(module: ParsedModule) -> list[re.Match[str]]:
+    return list(_ENUM.finditer(blank_comments(module.path, module.text))) if _ENUM.search(module.text) else []
+
+
 def _enum_members(use: SyntaxNode, receiver: SyntaxNode, module: ParsedModule) -> Iterator[Dependency]:
     """Yield the value of `Status.Paid`, or of Rails' `paid?`. Without one, its position counts."""
-    text = blank_comments(module.path, module.text) if "enum" in module.text else ""
-    for enum in _ENUM.finditer(text):
+    for enum in _enums_in(module):
         is_meant = use.name.endswith("?") or receiver.name in re.findall(r"\w+", enum[1])
         member = re.search(rf"\b{re.escape(use.name.rstrip('?'))}\b(\s*+[=:(][^,;\n]*+)?", enum[2])
         if is_meant and member:
             value = re.sub(r"""[\s'"]""", "", member[1] or "") or len(re.findall(r"\w+", enum[2][: member.start()]))
-            yield Dependency(use.name, value, (module.path, text.count("\n", 0, enum.start(2) + member.start())), None)
+            yield Dependency(
+                use.name, value, (module.path, enum.string.count("\n", 0, enum.start(2) + member.start())), None
+            )
 
 
 def _getter_blocks(use: SyntaxNode, module: ParsedModule) -> Iterator[Dependency]:

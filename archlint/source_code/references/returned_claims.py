@@ -19,6 +19,7 @@ from archlint.source_code.tracing.tracer import trace_of
 from archlint.source_code.vocabulary import has_verb
 
 _MAX_TESTS = 8
+_ACCESSES = ("writes", "loads", "fetches", "looks up", "stores")
 _FLAGS = ("true", "false")
 
 
@@ -32,7 +33,7 @@ class ReturnedClaim:
         self._cited = cited
         self._traced = traced
         self._is_read = is_read
-        self._lines = {(cited.home.module.path, node.line) for node in cited.nodes}
+        self._lines = {(cited.home.module.path, node.line) for node in cited.nodes if node.name}
 
     @cached_property
     def _trace(self) -> CodeTrace:
@@ -55,7 +56,10 @@ class ReturnedClaim:
         if not self._is_check:
             return False
         steps = self._trace.steps
-        own = [step for step in steps if self._is_cited(step.term) and self._may_be_lookup(step.term)]
+        own = [step for step in steps if step.term.place in self._lines]
+        if not any(has_verb(kind, step.term.name) for step in own for kind in _ACCESSES):
+            # The cited lines only build the request that a later call sends.
+            own += [step for step in steps if step not in own and self._is_cited(step.term)][:1]
         markers = markers_of([term for step in own for term in step.term.chain()], self._trace)
         later = steps[own[0].order :] if own else steps
         writes = (step for step in later if may_write(step) and has_verb("writes", step.term.name))
@@ -65,13 +69,6 @@ class ReturnedClaim:
         if term.kind == "raises":
             return term.place in self._lines or any(self._is_cited(step.term) for step in self._trace.tried[term])
         return any(part.place in self._lines for part in term.walk())
-
-    def _may_be_lookup(self, call: Term) -> bool:
-        """Return whether a call is cited, or sends a request that the cited lines build."""
-        return call.place in self._lines or any(call in test.walk() for test in self._tests) or self._is_tried(call)
-
-    def _is_tried(self, call: Term) -> bool:
-        return any(step.term is call for steps in self._trace.tried.values() for step in steps)
 
     @cached_property
     def _tests(self) -> list[Term]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import posixpath
 import re
 from collections.abc import Callable, Iterable, Iterator
-from functools import cache
+from functools import cache, cached_property
 
 from archlint.knowledge.languages import is_source_code
 from archlint.source_code.retries.signs import has_sign, may_retry, may_write, stem_of
@@ -24,7 +24,6 @@ class FileNeighbours:
         self.used_by = cache(self._find_used)
         self._implementations = cache(lambda path: tuple(self._find_implementations(path)))
         self._folders_with = cache(self._group_by_folder)
-        self._tested_in = cache(lambda path: plain_words(" ".join(_CONDITION.findall(read(path)))))
         self._may_write = cache(lambda path: may_write(read(path)))
 
     def writes_near(self, path: str) -> set[str]:
@@ -45,12 +44,18 @@ class FileNeighbours:
         return {other for other in writing if path in self.used_by(other)}
 
     def routes_testing(self, names: set[str]) -> set[str]:
-        """Return the files near a possible write that have one of these plain names in a condition. It reads all."""
+        """Return the files near a possible write that have one of these plain names in a test. It reads all files."""
+        routes = (path for path in self._paths_if_writing if self._may_write(path) or may_retry(self._read(path)))
+        return {path for path in routes if names & tested_words(self._read(path)) and self.writes_near(path)}
+
+    def having(self, word: str) -> Iterator[str]:
+        return (path for path in self._paths_if_writing if word in self._read(path))
+
+    @cached_property
+    def _paths_if_writing(self) -> list[str]:
+        """Return all paths, or none if no file has a possible write."""
         paths = [path for paths in self._paths_by_name.values() for path in paths]
-        if not any(map(self._may_write, paths)):
-            return set()
-        routes = (path for path in paths if self._may_write(path) or may_retry(self._read(path)))
-        return {path for path in routes if not names.isdisjoint(self._tested_in(path)) and self.writes_near(path)}
+        return paths if any(map(self._may_write, paths)) else []
 
     def _find_used(self, path: str) -> frozenset[str]:
         words = plain_words(self._read(path))
@@ -85,6 +90,10 @@ class FileNeighbours:
 def import_name(path: str) -> str:
     """Return the name under which other files use a file: `billing` for `billing.service.ts` or `billing/index.js`."""
     return posixpath.basename(posixpath.dirname(path)) if path.endswith(".go") else stem_of(path).partition(".")[0]
+
+
+def tested_words(code: str) -> set[str]:
+    return plain_words(" ".join(_CONDITION.findall(code)))
 
 
 def plain_words(code: str) -> set[str]:

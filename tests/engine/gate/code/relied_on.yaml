@@ -375,3 +375,127 @@
     - [it is no longer unique, review, shop/models.py, "9, unique=True", "9"]
     - [its length, passes, shop/models.py, "=9", "=40"]
     - [another model, passes, shop/models.py, "(unique=True)", "()"]
+
+- id: a unique field of a base class
+  value: *key
+  line: 4
+  files:
+    pay.py: |
+      from models import Payment
+      def pay(order_id):
+          try:
+              Payment.objects.create(order_id=order_id)
+          except IntegrityError:
+              return
+          gateway.charge(order_id)
+    models.py: |
+      class Base(Model):
+          order_id = CharField(unique=True)
+          class Meta:
+              abstract = True
+
+      class Payment(Base):
+          pass
+  edits:
+    - [it is no longer unique, review, models.py, "unique=True", ""]
+
+- id: a Django manager
+  value: *key
+  line: 3
+  files:
+    pay.py: |
+      from models import Payment
+      def pay(order_id):
+          if Payment.objects.settled().filter(order_id=order_id).exists():
+              return
+          Payment.objects.create(order_id=order_id)
+          gateway.charge(order_id)
+    models.py: |
+      class Live(Manager):
+          def get_queryset(self):
+              return super().get_queryset().filter(deleted=False)
+
+          def settled(self):
+              return self.filter(state__in=[State.PAID])
+
+      class State(TextChoices):
+          PAID = "paid"
+          NEW = "new"
+
+      class Payment(Base):
+          objects = Live()
+          def create(self):
+              return 1
+    other.py: |
+      class Report:
+          def filter(self, x):
+              return x
+          def exists(self):
+              return 1
+  edits:
+    - [its default scope, review, models.py, "deleted=False", "deleted=True"]
+    - [its method, review, models.py, "[State.PAID]", "[]"]
+    - [the enum's value, review, models.py, '"paid"', '"done"']
+    - [another value, passes, models.py, '"new"', '"done"']
+    - [another class's filter, passes, other.py, 'return x', 'return 2']
+    - [another class's exists, passes, other.py, 'return 1', 'return 2']
+
+- id: a claim in C#
+  value: *key
+  line: 4
+  files:
+    Claims.cs: |
+      class Claims {
+        public async Task<bool> Take(string id) {
+          db.Claims.Add(new Claim { OrderId = id });
+          try { await db.SaveChangesAsync(); }
+          catch (DbUpdateException) { return false; }
+          return true;
+        }
+      }
+  edits:
+    - [a duplicate succeeds, review, Claims.cs, "false", "true"]
+
+- id: a claim in PHP
+  value: *key
+  line: 4
+  files:
+    Claims.php: |
+      <?php
+      class Claims {
+        public function take($id) {
+          $row = Claim::firstOrCreate(['order_id' => $id]);
+          return $row->wasRecentlyCreated;
+        }
+      }
+  edits:
+    - [a duplicate succeeds, review, Claims.php, "$row->wasRecentlyCreated", "$row !== null"]
+
+- id: a check that throws
+  value: *key
+  line: 2
+  files:
+    seen.js: |
+      export async function once(id) {
+        if (await redis.get(`k:${id}`)) {
+          throw new Duplicate(id);
+        }
+        await redis.set(`k:${id}`, 1);
+      }
+  edits:
+    - [it returns instead, noticed, seen.js, "throw new Duplicate(id)", "return"]
+    - [a log line, passes, seen.js, "await redis.set", "console.log(1);\n  await redis.set"]
+
+- id: a claim for its own function's write
+  value: *key
+  line: 2
+  files:
+    pay.py: |
+      def pay(order):
+          if not redis.set(order.id, 1, nx=True):
+              return None
+          r = gateway.charge(order)
+          return r.id
+  edits:
+    - [it returns something else, passes, pay.py, "return r.id", "return r"]
+    - [it handles another error, passes, pay.py, "    return r.id", "    try:\n        mail.send(r)\n    except MailError:\n        pass\n    return r.id"]
