@@ -99,7 +99,7 @@ class Dependencies:
         seen = {self._home}
         users = [(self._home, self._nodes)]
         for _ in range(_MAX_HOPS):
-            helpers = []
+            helpers: list[CodeDefinition] = []
             for user, nodes in users:
                 for use in _uses_among(nodes, user):
                     known = found.setdefault(use.name, [])
@@ -187,8 +187,11 @@ class Dependencies:
         paths = frozenset(found.module.path for found in namesakes)
         if resolved := self._code.resolve(NameUse(module.path, user.owner, "", use.name), paths):
             return list(resolved)
-        # It may be exported again by another file, or come with a wildcard import.
         is_imported = use.name in module.imports
+        sources = filter(None, map(self._code.module, self._code.paths_for(module, use.name) if is_imported else ()))
+        if any(use.name in source.classes or "export default" in source.text for source in sources):
+            return []
+        # It may be exported again by another file, or come with a wildcard import.
         if is_common(use.name) or not (is_imported or use.kind == "call" or use.name.isupper()):
             return []
         return [found for found in namesakes if found.name and (is_imported or not found.owner)]
@@ -215,6 +218,9 @@ class Dependencies:
         if is_common(use.name):
             words = {word for hint in hints for word in words_in(hint) if not is_named("no table", word)}
             return [found for found in members if not words.isdisjoint(words_in(found.owner))]
+        if user is not self._home and len(words_in(use.name)) == 1:  # far away, a name such as `schema` is no evidence
+            texts = (user.module.text, self._home.module.text)
+            members = [found for found in members if any(found.owner in text for text in texts)]
         is_library = receiver.name in user.module.imports and not self._code.paths_for(user.module, receiver.name)
         return [found for found in members if found.is_extension or not (is_library or has_class)]
 
@@ -311,6 +317,8 @@ def _is_column(definition: CodeDefinition) -> bool:
     """Return whether it only declares how a field is stored, as `state = CharField(max_length=20)` does."""
     if definition.is_function or not definition.owner or definition.is_rejected:
         return False
+    if definition.text.startswith("@") and has_word("column", definition.text):
+        return True
     values = definition.node.children[1:] if definition.node.kind in ("assign", "declare") else ()
     return any(value.kind == "call" and has_word("column", value.name) for value in values)
 
