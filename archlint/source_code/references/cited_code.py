@@ -92,7 +92,10 @@ class CitedCode:
     def inputs(self) -> list[SyntaxNode]:
         """Return all that a safeguard is computed from in its own function. A cited call may be the check itself."""
         roots = self._values_and_tests()
-        if not self.tests and not self.settings:
+        if self.tests:  # what is assigned behind the tests doesn't decide them
+            last_line = max(node.line for test in self.tests for node in test.walk())
+            roots = [root for root in roots if root.line <= last_line]
+        elif not self.settings:
             roots = [*roots, *self.calls]
         return sources_of(roots, self.home.node)
 

@@ -22,8 +22,9 @@ _MAX_HOPS = 4
 """The helper that the safeguard calls, two more, and a constant."""
 _SHORT_FILE = 4000
 """Characters."""
-_REMEMBERED_FILES = 256
+_REMEMBERED_FILES = 512
 _ENUM = re.compile(r"enum\b(?<!\wenum)([^{\[\n]{0,120}+)\s{0,80}+[{\[]([^}\]]{0,9000}+)")
+_GO_DEFINITION = re.compile(r"\n(?:func (?:\([^()\n]*+\) )?(\w++)|(?:\t|const |var )(\w++)[\w .]*+= )")
 _ACCESSOR = re.compile(r"^(?:scope|get)(?=[A-Z])|(?<=[a-z])Attribute$")
 """Laravel runs `scopePaid` for `paid()`, and `getIsPaidAttribute` for `is_paid`."""
 
@@ -155,7 +156,7 @@ class Dependencies:
         module = user.module
         # A Go package has too many files to read them all.
         imported = () if "shared-folder" in module.grammar.traits else self._code.paths_for(module, qualifier)
-        own = (path for path in (module.path, *imported) if _may_define(name, self._code.read(path)))
+        own = (path for path in (module.path, *imported) if _may_define(name, path, self._code.read(path)))
         paths = dict.fromkeys((*own, *self._paths_defining(name, is_direct=user is self._home)))
         modules = list(filter(None, map(self._code.module, paths)))
         self._parsed.update(modules)
@@ -164,7 +165,7 @@ class Dependencies:
     def _find_paths(self, name: str, *, is_direct: bool) -> list[str]:
         paths = self._paths if is_direct else self._paths_for_helpers
         spend(len(paths))
-        return [path for path in paths if _may_define(name, self._code.read(path))]
+        return [path for path in paths if _may_define(name, path, self._code.read(path))]
 
     @cached_property
     def _paths_for_helpers(self) -> list[str]:
@@ -180,6 +181,9 @@ class Dependencies:
         self, use: SyntaxNode, user: CodeDefinition, namesakes: Sequence[CodeDefinition]
     ) -> list[CodeDefinition]:
         module = user.module
+        is_package = use.name in module.imports and "shared-folder" in module.grammar.traits
+        if not namesakes or is_package:
+            return []
         if scopes := [found for found in namesakes if found.owner == use.name and _is_default_scope(found)]:
             return scopes
         if "implicit-self" in module.grammar.traits and (members := self._members_of([user.owner], namesakes)):
@@ -201,7 +205,7 @@ class Dependencies:
     ) -> list[CodeDefinition]:
         """Return the members of the receiver's class, or if that isn't known, those of any class."""
         receiver = use.children[0]
-        if not namesakes:
+        if not namesakes or is_named("cancellation", receiver.name):
             return []
         if is_named("self", receiver.name) or receiver.name in ("super", "parent", "base"):
             return self._members_of([user.owner], namesakes)
@@ -284,13 +288,20 @@ def _uses_among(nodes: Sequence[SyntaxNode], user: CodeDefinition) -> Iterator[S
             yield node
 
 
-def _may_define(name: str, text: str) -> bool:
+def _may_define(name: str, path: str, text: str) -> bool:
     """Return whether a file has a name other than after a dot, or in that of a Laravel scope or accessor."""
+    if path.endswith(".go"):  # each struct literal has the names of its fields
+        return name in _go_names(text)
     camel_case = "".join(map(str.capitalize, words_in(name)))
-    if text.startswith("<?php") and (f"scope{camel_case}(" in text or f"get{camel_case}Attribute(" in text):
+    if path.endswith(".php") and (f"scope{camel_case}(" in text or f"get{camel_case}Attribute(" in text):
         return True
     pattern = rf"{re.escape(name)}\b(?:(?<![\w.>].{{{len(name)}}})|(?<=def self\..{{{len(name)}}})|(?= =))"
     return re.search(pattern, text) is not None
+
+
+@lru_cache(_REMEMBERED_FILES)
+def _go_names(text: str) -> frozenset[str]:
+    return frozenset(map("".join, _GO_DEFINITION.findall(text)))
 
 
 def _declarations_of(name: str, module: ParsedModule) -> Iterator[CodeDefinition]:
