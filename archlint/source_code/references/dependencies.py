@@ -181,8 +181,7 @@ class Dependencies:
         self, use: SyntaxNode, user: CodeDefinition, namesakes: Sequence[CodeDefinition]
     ) -> list[CodeDefinition]:
         module = user.module
-        is_package = use.name in module.imports and "shared-folder" in module.grammar.traits
-        if not namesakes or is_package:
+        if not namesakes or _is_package(use.name, module):
             return []
         if scopes := [found for found in namesakes if found.owner == use.name and _is_default_scope(found)]:
             return scopes
@@ -212,6 +211,8 @@ class Dependencies:
         types = [receiver.name, *_declared_types(receiver.name, user)]
         hints = [*types, *(node.name for node in sources_of([receiver], user.node) if node.name[:1].isupper())]
         in_module = [found for found in namesakes if not found.owner and _is_exported_by(receiver.name, found, user)]
+        if receiver.kind == "name" and _is_package(receiver.name, user.module) and not _is_variable(receiver, user):
+            return in_module
         has_class = any(self._lineage(plain(name)) for name in types)
         if members := self._members_of(types, namesakes):
             self._in_other_classes.update(namesakes if has_class else ())
@@ -277,15 +278,25 @@ def _nodes_of(definition: CodeDefinition) -> list[SyntaxNode]:
 
 def _uses_among(nodes: Sequence[SyntaxNode], user: CodeDefinition) -> Iterator[SyntaxNode]:
     """Yield the calls, members and names, without the user's own variables and the names of arguments."""
-    if not nodes:
-        return
+    for node in nodes:
+        has_name = node.kind in ("call", "new", "member", "name") and node.name and not node.name.isdigit()
+        if has_name and not _is_variable(node, user):
+            yield node
+
+
+def _is_variable(node: SyntaxNode, user: CodeDefinition) -> bool:
+    return node.kind == "name" and (node.name in _variables_of(user) or is_named("self", node.name))
+
+
+@lru_cache(_REMEMBERED_FILES)
+def _variables_of(user: CodeDefinition) -> set[str]:
     parameters = user.node.children[0].children if user.node.kind == "function" else ()
     patterns = (parameter.children[0] if parameter.kind == "assign" else parameter for parameter in parameters)
-    variables = variables_in(user.node).union(node.name for pattern in patterns for node in pattern.walk())
-    for node in nodes:
-        is_variable = node.kind == "name" and (node.name in variables or is_named("self", node.name))
-        if node.kind in ("call", "new", "member", "name") and node.name[:1].strip("0123456789") and not is_variable:
-            yield node
+    return variables_in(user.node).union(node.name for pattern in patterns for node in pattern.walk())
+
+
+def _is_package(name: str, module: ParsedModule) -> bool:
+    return name in module.imports and "shared-folder" in module.grammar.traits
 
 
 def _may_define(name: str, path: str, text: str) -> bool:
