@@ -141,12 +141,14 @@ class References:
         return self._key is not None and any(map(self._may_be_used_nearby, self._edited))
 
     def _may_be_used_nearby(self, edited: CodeFile) -> bool:
-        """Return whether a nearby file has an edited name, or the cited file has one that leads to an edit."""
+        """Return whether the cited file names the edited one or a way to its edit, or a nearby file names the edit."""
         after = self._after(edited.path)
         definitions = edited_definitions(edited, after)
         if not definitions:
             return False
         words = plain_words(self._base.file_of(self._value).text)
+        if edited.path in self._nearby and plain_words(import_name(edited.path)) <= words:
+            return True
         # Laravel runs `scopePaid` for `paid`, and `getPaidAttribute` too.
         if any({name, _ACCESSOR.sub("", name)} & words for name in names_leading_to(edited, definitions)):
             return True
