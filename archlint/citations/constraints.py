@@ -26,6 +26,8 @@ _CERTAIN_TABLE = re.compile(
 )
 _POSSIBLE_TABLE = re.compile(r"\b(\w++)(?=(?:\.|->)\w++[(!]|\{)")
 _MAX_MIGRATIONS = 2000
+_GENERATED_WORDS = 3
+"""A generated name has a table, a column, and a word such as `key`."""
 
 
 class ConstraintUse:
@@ -110,6 +112,8 @@ def _covers(new: UniqueConstraint, old: UniqueConstraint) -> bool:
 def _with_implied_names(drop: UniqueConstraint) -> UniqueConstraint:
     """Add the table and columns in a name such as `payments_order_id_key`. Another name may mean any column."""
     words = words_in(drop.name)
+    if len(words) < _GENERATED_WORDS:
+        return drop
     runs = sorted({"_".join(words[start:end]) for end in range(len(words) + 1) for start in range(end)})
     tables = drop.tables or frozenset(map(table_name, runs)) - {""}
     is_generated = not tables.isdisjoint(map(table_name, runs))
