@@ -139,7 +139,7 @@ class CitedCode:
         if receiver.kind == "name" and receiver.name in user.imports and not definition.owner:
             # `stripe.NewClient` isn't the application's `NewClient`.
             return module.path in self.difference.before.paths_for(user, receiver.name)
-        if user is module or not is_common(definition.name):
+        if user.path == module.path or not is_common(definition.name):
             return True
         # Many classes have a `create`, so the user must also name this one, its file or its interface.
         text = user.text.lower().replace("_", "").replace("-", "")
