@@ -64,7 +64,13 @@ class PlacedConstraint(NamedTuple):
 
 
 def declarations_in(file: CodeFile) -> Iterator[PlacedConstraint]:
-    return (placed for placed, item in _items_with(_UNIQUE, file) if not _DROP.search(item))
+    for placed, item in _items_with(_UNIQUE, file):
+        # `uniqueVisitors` is no declaration, and nor is a mention outside any model.
+        names = re.findall(r"(?i)\b(?=\w{0,80}?unique)\w++", item)
+        is_other_name = bool(names) and all(map(columns_in, names))
+        is_in_model = placed.constraint.tables or placed.constraint.is_list or _OPTION.search(item)
+        if not is_other_name and not _DROP.search(item) and is_in_model:
+            yield placed
 
 
 def drops_in(file: CodeFile) -> Iterator[PlacedConstraint]:

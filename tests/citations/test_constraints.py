@@ -234,3 +234,9 @@ def test_a_new_migration(path, text, expected):
 def test_a_guard_relies_on_the_table_that_it_names_or_else_on_its_field(guard, expected):
     text, _ = SCHEMAS["key.sql"]
     assert is_weakened({"a.sql": text}, {"a.sql": ""}, guard) is expected
+
+
+@pytest.mark.parametrize("code", ["class Receipt:\n    unique_orders = set(order_id)\n", 'tag("unique", order_id)\n'])
+def test_another_use_of_the_word_is_no_constraint(code):
+    assert not is_weakened({"a.py": code}, {"a.py": ""}, "store.insert_or_ignore(order_id)")
+    assert not is_weakened({"a.py": code}, {"a.py": ""})
