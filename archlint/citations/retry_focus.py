@@ -9,7 +9,7 @@ from itertools import islice
 from archlint.citations.snapshots import Snapshot
 from archlint.citations.source_files import CodeFile
 from archlint.citations.spans import definition_around
-from archlint.citations.text_callers import edits_caller, entry_names, writing_names
+from archlint.citations.text_callers import edits_caller, entry_names, guarding_names, writing_names
 from archlint.knowledge.languages import is_source_code
 from archlint.source_code.retries.neighbours import FileNeighbours
 from archlint.source_code.retries.signs import has_retry_loop, has_sign, may_retry, may_set_retries, may_write
@@ -87,7 +87,10 @@ def _files_on_routes(old: CodeFile, new: CodeFile, neighbours: FileNeighbours, a
     # No route passes through an interface, or a file that only creates the provider's client. But it may need them.
     files |= neighbours.writes_behind(new.path)
     if not files and has_sign("payment provider", _text_of(new, _lines_only_in(new, old))):
-        return neighbours.writes_using(new.path)
+        files = neighbours.writes_using(new.path)
+    # Nor does one pass through a model, whose method or constant may be the write's guard.
+    if names := guarding_names(old, new, lambda name: map(after, neighbours.having(name))):
+        files |= neighbours.routes_testing(names)
     return files
 
 

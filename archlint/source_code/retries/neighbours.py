@@ -5,11 +5,14 @@ from __future__ import annotations
 import posixpath
 import re
 from collections.abc import Callable, Iterable, Iterator
-from functools import cache
+from functools import cache, cached_property
 
 from archlint.knowledge.languages import is_source_code
 from archlint.source_code.retries.signs import has_sign, may_retry, may_write, stem_of
 from archlint.source_code.vocabulary import plain
+
+_CONDITION = re.compile(r"(?m)(?:\b(?:if|elif|elsif|unless|and|or|not)\b|&&|\|\|).*+|= [\w$.>!?-]++(?:\(\))?;?$")
+"""A test, a line of a longer one, or the assignment of a member that may be tested later."""
 
 
 class FileNeighbours:
@@ -39,6 +42,20 @@ class FileNeighbours:
         """Return the files with a possible write that may use this file. It reads all files."""
         writing = (other for paths in self._paths_by_name.values() for other in paths if self._may_write(other))
         return {other for other in writing if path in self.used_by(other)}
+
+    def routes_testing(self, names: set[str]) -> set[str]:
+        """Return the files near a possible write that have one of these plain names in a test. It reads all files."""
+        routes = (path for path in self._paths_if_writing if self._may_write(path) or may_retry(self._read(path)))
+        return {path for path in routes if names & tested_words(self._read(path)) and self.writes_near(path)}
+
+    def having(self, word: str) -> Iterator[str]:
+        return (path for path in self._paths_if_writing if word in self._read(path))
+
+    @cached_property
+    def _paths_if_writing(self) -> list[str]:
+        """Return all paths, or none if no file has a possible write."""
+        paths = [path for paths in self._paths_by_name.values() for path in paths]
+        return paths if any(map(self._may_write, paths)) else []
 
     def _find_used(self, path: str) -> frozenset[str]:
         words = plain_words(self._read(path))
@@ -73,6 +90,10 @@ class FileNeighbours:
 def import_name(path: str) -> str:
     """Return the name under which other files use a file: `billing` for `billing.service.ts` or `billing/index.js`."""
     return posixpath.basename(posixpath.dirname(path)) if path.endswith(".go") else stem_of(path).partition(".")[0]
+
+
+def tested_words(code: str) -> set[str]:
+    return plain_words(" ".join(_CONDITION.findall(code)))
 
 
 def plain_words(code: str) -> set[str]:
