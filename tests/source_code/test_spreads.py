@@ -119,6 +119,7 @@ FIELD = "function f(extra) {\nconst o = { timeout: 5000 };\nhttp.get(url, { time
 CONSTANT = "\nconst O = { timeout: 5000 };\nfunction f() { http.get(url, O) }"
 KEYWORD = "def f(extra):\n    http.get(url, timeout=5)\n"
 CLIENT = "def f(extra):\n    client = Client(timeout=5)\n    client.get(url)\n"
+SHARED = "\nconst client = axios.create({ timeout: 5000 });\nfunction f(extra) { client.get(url) }"
 RELAYED = "def f(extra)\nrelay(timeout: 5)\nend\ndef relay(timeout:)\nhttp.get(url, timeout: timeout)\nend"
 JAVA = """class A { void f(Order order, Map extra) { var h = new HashMap();
 h.put("Idempotency-Key", order.id);
@@ -145,6 +146,13 @@ http.Post(url, h) }"""
         ("js", CONSTANT, "url, O)", "url, { ...O, ...load() })", UNKNOWN),
         ("py", KEYWORD, "=5", "=5, **extra", HOLDS),  # a second `timeout` would be a TypeError
         ("py", CLIENT, "(url)", "(url, **extra)", UNKNOWN),
+        ("js", SHARED, "get(url)", "get(url, { ...extra })", UNKNOWN),
+        ("js", SHARED.replace("get(url", "post(url, body"), "body", "body, { a: 1, ...extra }", UNKNOWN),
+        ("js", SHARED.replace("get(url", "post(url, { json }"), "json", "json, ...extra", UNKNOWN),
+        ("js", SHARED.replace("get(url", "request({ url }"), "url", "url, ...extra", UNKNOWN),
+        ("js", SHARED.replace("get(url", "post(url, { a }"), "{ a }", "{ a, ...extra }", HOLDS),
+        ("js", SHARED, "get(url)", "get(url, { params: { ...extra }, ...{ a: 1 } })", HOLDS),
+        ("js", SHARED.replace("(url", "(url, { ...extra }"), "url", "address", HOLDS),
         ("rb", RELAYED, ": 5)", ": 5, **extra)", UNKNOWN),
         ("rb", RELAYED, "(timeout: 5", "(**extra, timeout: 5", HOLDS),
         ("java", JAVA, "id);", "id); h.putAll(extra);", UNKNOWN),

@@ -19,6 +19,7 @@ from archlint.source_code.tracing.trace import CodeTrace, Step
 from archlint.source_code.vocabulary import has_verb, has_word, is_named, plain, time_units, words_in
 
 _COPIES_PER_STEP = 8
+_REQUEST_KEYS = frozenset({"url", "method", "headers", "json"})
 _HEADER_LINE = re.compile(r"(\w+(?:-\w+)+): ?(.*)")
 
 
@@ -159,7 +160,7 @@ class _Search:
                 # What built a request is part of it, unlike what fetched its data.
                 inherited = self.values_in(term.receiver, is_receiver or is_building(term))
                 spreads = [argument for argument in term.arguments if argument.kind == "spread"]
-                yield from self._under(inherited, spreads, is_deep=True)
+                yield from self._under(inherited, [*spreads, *_request_options(term)], is_deep=True)
                 yield from self._set_by(term) if is_receiver else self._through_unknown_call(term)
         elif term.kind == "pair":
             yield from self._set_by(term)
@@ -277,6 +278,20 @@ class _Search:
             )
             for old in values
         ]
+
+
+def _request_options(call: Term) -> Iterator[Term]:
+    """Yield the mappings in which a request may override its client's settings, unlike in its body.
+
+    Example: the last one of `client.post(url, {...order}, {...extra})`.
+    """
+    first = 2 if has_word("write method", call.name) else 1
+    for position, argument in enumerate(call.arguments if is_sending(call) else ()):
+        if argument.kind != "collection":
+            continue
+        keys = (part.label for part in argument.parts if part.kind == "pair")
+        if position >= first or any(key in _REQUEST_KEYS for key in keys):
+            yield argument
 
 
 def _is_inside(passed: PassedValue, labels: tuple[str, ...]) -> bool:

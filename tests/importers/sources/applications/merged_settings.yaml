@@ -22,6 +22,8 @@
 - [pg, a.js, null, "new Pool({ ...(big && { max: 50 }) })"]
 - [pg, a.js, null, "new Pool({ max: 4, ...(tuned ?? {}) })"]
 - [pg, a.js, "40", "new Pool({ max: 4, ...(process.env.SIZE && { max: process.env.SIZE }) })"]
+- [pg, a.js, null, "new Pool({ max: 4, ...(process.env.SIZE ? tuned : {}) })"]
+- [pg, a.js, "4", "new Pool({ max: 4, ...(process.env.UNSET ? tuned : {}) })"]
 - [pg, a.js, null, "new Pool(Object.assign({ max: 4 }, tuned))"]
 - [pg, a.js, null, "new Pool(Object.assign({ min: 1 }, tuned))"]
 - [pg, a.js, "4", "new Pool(Object.assign({}, tuned, { max: 4 }))"]
