@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator
 
 from archlint.citations.snapshots import Snapshot
-from archlint.files.log import debug
 from archlint.knowledge.languages import language_of
 from archlint.source_code.budget import CITATION_STEPS, limited_to
 from archlint.source_code.retries.application import ApplicationCode
-from archlint.source_code.retries.jobs.in_file import names_at, options_of
+from archlint.source_code.retries.jobs.in_file import names_at, options_of, unread_options
 from archlint.source_code.retries.jobs.options import JobOption
 from archlint.source_code.syntax.nodes import UNVERIFIABLE
 from archlint.source_code.tracing.terms import CodeLine
+
+_Reader = Callable[[str, str, ApplicationCode], list[JobOption] | None]
 
 
 class JobOptionChange:
@@ -47,18 +48,17 @@ class JobOptionChange:
 
     def _options_at(self, lines: range, code: ApplicationCode) -> list[tuple[list[JobOption], list[JobOption]]]:
         """Return the old and the new options of each job at these lines."""
-        pairs = []
+        module = code.module(self._path)
+        names = names_at(lines, module) if module else []
         try:
             with limited_to(CITATION_STEPS):
-                module = code.module(self._path)
-                for name in names_at(lines, module) if module else ():
-                    old = options_of(name, self._path, self._before)
-                    new = options_of(name, self._path, self._after)
-                    if old is not None and new is not None:
-                        pairs.append((old, new))
+                return self._pairs(names, options_of)
         except UNVERIFIABLE:
-            debug("the job options in %s can't be read", self._path)
-        return pairs
+            return self._pairs(names, lambda *job: list(unread_options(*job)))
+
+    def _pairs(self, names: list[str], read: _Reader) -> list[tuple[list[JobOption], list[JobOption]]]:
+        pairs = ((read(name, self._path, self._before), read(name, self._path, self._after)) for name in names)
+        return [(old, new) for old, new in pairs if old is not None and new is not None]
 
 
 def _added(old: list[JobOption], new: list[JobOption]) -> Iterator[JobOption]:

@@ -16,6 +16,7 @@ from archlint.knowledge.languages import is_source_code
 from archlint.records import NamedTuple, replace
 from archlint.source_code.retries.application import ApplicationCode
 from archlint.source_code.retries.detector import Doubt, RetriedWrite, RetriedWrites, retried_writes
+from archlint.source_code.retries.jobs.options import JobOption
 from archlint.source_code.retries.neighbours import tested_words
 
 
@@ -39,7 +40,7 @@ def added_retried_writes(
         return retried_writes(code, focus, reads_options=True)
 
     heads = {paths: search(paths, after, focus) for paths, focus in focuses.items()}
-    for path, line in (place for head in heads.values() for place in (*head.unfollowed, *head.unread)):
+    for path, line in (place for head in heads.values() for place in head.unfollowed):
         debug("retries in %s:%d can't be followed", path, line + 1)
     if not any(map(_at_stake_in, heads.values())):
         return []
@@ -81,19 +82,21 @@ def _with_new_options(
         # A job that is gone may have been renamed.
         predecessors = (old for old in base.in_jobs if old.unit == write.unit or not (is_existing or old.unit in units))
         spellings = {option.spelling for old in predecessors for option in old.options}
-        for option in write.options:
-            if option.spelling not in spellings and (is_existing or _is_added(option.place, before, after)):
-                yield replace(write, retried_at=option.place)
-                break
+        new = [option for option in write.options if not option.is_known and option.spelling not in spellings]
+        added = [option for option in new if _is_added(option, before, after)]
+        if options := added or (new if is_existing else []):
+            yield replace(write, retried_at=options[0].place)
 
 
-def _is_added(place: tuple[str, int], before: Snapshot, after: Snapshot) -> bool:
-    path, line = place
-    return line in lines_gained(after(path), before(path))
+def _is_added(option: JobOption, before: Snapshot, after: Snapshot) -> bool:
+    path, _ = option.place
+    return any((path, line) in option.lines for line in lines_gained(after(path), before(path)))
 
 
 def _at_stake_in(found: RetriedWrites) -> tuple[RetriedWrite, ...]:
-    return *_writes_in(found), *(write for write in found.in_jobs if write.options)
+    return *_writes_in(found), *(
+        write for write in found.in_jobs if not all(option.is_known for option in write.options)
+    )
 
 
 def _has_edited_guard(located: LocatedWrite, names: Callable[[], set[str]], files: Snapshot) -> bool:

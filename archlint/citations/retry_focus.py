@@ -12,7 +12,14 @@ from archlint.citations.spans import definition_around
 from archlint.citations.text_callers import edits_caller, entry_names, guarding_names, writing_names
 from archlint.knowledge.languages import is_source_code
 from archlint.source_code.retries.neighbours import FileNeighbours
-from archlint.source_code.retries.signs import has_retry_loop, has_sign, may_retry, may_set_retries, may_write
+from archlint.source_code.retries.signs import (
+    CELERY_CONF,
+    has_retry_loop,
+    has_sign,
+    may_retry,
+    may_set_retries,
+    may_write,
+)
 from archlint.source_code.vocabulary import has_word
 
 _MAX_LINES = 50
@@ -24,6 +31,13 @@ _ENQUEUE = re.compile(
     r"|::dispatch(?:If|Unless)?\(|\bdispatch\(\(?new "  # PHP
     r"|[qQ]ueue\w{0,40}+\s{0,80}+\.add(?:Bulk)?\(|new Queue\b|BullModule\."  # JavaScript
     r"|\.(?:NewTask|Enqueue|EnqueueContext)\("  # Go
+)
+_ADD = re.compile(r"\.add(?:Bulk\(|\((?:\s{0,9}+$|[^\d,\n][^,()\n]{0,80}+,))", re.MULTILINE)
+"""A queue may have any name in JavaScript. Unlike a set or a date, it is given a name and more."""
+_SETTINGS = re.compile(
+    rf"CELERY_|{CELERY_CONF.pattern}|^task_|celeryconfig\.py|default_(?:job|worker)_options"
+    r"|config/(?:horizon|queue)\.php",
+    re.MULTILINE,
 )
 _OPTIONS = re.compile(r"(?i)opt(?:ion)?s")
 _JOB_PARENT = re.compile(
@@ -138,13 +152,16 @@ def _acts_from_afar(file: CodeFile, other: CodeFile) -> bool:
 
 
 def _edits_enqueue(file: CodeFile, edited: Sequence[int]) -> bool:
-    """Return whether an edit may be of the options with which its file enqueues a job."""
-    if not edited or not _ENQUEUE.search(file.text):
-        return False
-    for line in edited[:_MAX_LINES]:
+    """Return whether an edit may be of the options with which its file enqueues a job, or of those for all jobs."""
+    enqueues = (_ENQUEUE, _ADD) if file.language.name == "javascript" else (_ENQUEUE,)
+    signs = [sign for sign in enqueues if edited and sign.search(file.text)]
+    signs += [_OPTIONS] if signs else []
+    if edited and _SETTINGS.search(f"{file.path}\n{file.text}"):
+        signs.append(_SETTINGS)
+    for line in edited[:_MAX_LINES] if signs else ():
         # A call may start on a line around this one, and its chain may go on below.
         statement = _text_of(file, [*file.parents(line), *file.block(line)])
-        if _ENQUEUE.search(statement) or _OPTIONS.search(statement):
+        if any(sign.search(statement) for sign in signs) or _SETTINGS.search(file.path):
             return True
     return False
 

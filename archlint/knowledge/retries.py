@@ -14,7 +14,7 @@ _PROVIDER_LISTS = ("key_in_params", "own_methods", "repeatable", "lookups", "bal
 _LIBRARY_LISTS = (
     "used", "marks", "methods", "errors", "excluded", "results", "attempts", "retries", "again", "stops", "counters",
     "vetoes", "enabled_by", "ends", "delays", "enqueues", "enqueues_with", "unlimited", "languages", "deadlines",
-    "caps", "queues", "evaluated", "harmless",
+    "caps", "queues", "evaluated", "harmless", "timeouts", "after_timeout", "settings",
 )  # fmt: skip
 
 
@@ -98,6 +98,8 @@ class RetryLibrary:
     holders     calls and keys that take a job's options, each with the position of the first
     evaluated   other options that the library's module in `source_code/retries/jobs/` reads
     harmless    options, parent classes and hooks that cause no retry. `holder.name` is only so in that holder
+    timeouts    options that are harmless unless the job is retried after any error, or has a text of `after_timeout`
+    settings    patterns of the other global settings that are harmless, in lower case and without `celery_`
     counters    names of the attempt number
     vetoes      settings that archlint can't evaluate, so it doesn't block
     enabled_by  texts, one of which must be in code that has the text `application`. A library leaves that to its users
@@ -134,6 +136,9 @@ class RetryLibrary:
     holders: Mapping[str, int]
     evaluated: tuple[str, ...]
     harmless: tuple[str, ...]
+    timeouts: tuple[str, ...]
+    after_timeout: tuple[str, ...]
+    settings: tuple[str, ...]
 
     @property
     def limits(self) -> tuple[str, ...]:

@@ -119,6 +119,7 @@ statuses:
 jobs:
   # `max_retries` and `acks_late` alone retry nothing. With `acks_late`, `Reject(requeue=True)` does.
   # `autoretry_for` catches `Reject` like any other error. The `retry` of `apply_async` only repeats the publishing.
+  # `eta` isn't harmless, because a broker delivers a task again if it waits for longer than the visibility timeout.
   - id: celery
     name: Celery
     languages: [python]
@@ -136,11 +137,16 @@ jobs:
     enqueues: [delay, s, si]
     holders: {task: 0, shared_task: 0, periodic_task: 0, retry_kwargs: 0, apply_async: 2, signature: 2, set: 0, options: 0}
     evaluated: [acks_late, reject_on_worker_lost, base]
-    harmless: [name, bind, queue, priority, routing_key, exchange, rate_limit, time_limit, soft_time_limit, expires, ignore_result, trail,
+    harmless: [name, bind, queue, priority, routing_key, exchange, rate_limit, expires, ignore_result, trail,
       store_errors_even_if_ignored, track_started, send_events, serializer, compression, backend, typing, throws, abstract, shared, lazy, pydantic,
-      retry_backoff, retry_backoff_max, retry_jitter, run_every, args, kwargs, eta, task_id, shadow, headers, link, link_error, immutable,
+      retry_backoff, retry_backoff_max, retry_jitter, args, kwargs, task_id, shadow, headers, link, link_error, immutable,
       apply_async.retry, retry_policy, get, forget, on_success, on_retry, atomic, staticmethod, ABC]
-    source: celery 5.7, app/autoretry.py, app/base.py, app/task.py, worker/request.py
+    timeouts: [time_limit, soft_time_limit]
+    after_timeout: [acks_on_timeout, acks_on_failure_or_timeout, TimeLimitExceeded]
+    settings: [beat_*, result_*, "*url", "*ssl", broker_connection_*, broker_pool_*, accept_content, enable_utc, timezone, imports, include, worker_*log*,
+      worker_concurrency, worker_prefetch_*, worker_max_*, worker_redirect_*, worker_send_task_events, task_default_*, task_create_missing_*, task_queue*,
+      task_routes, task_annotations, "*eager*", task_send_sent_event, task_inherit_parent_priority, task_remote_tracebacks]
+    source: celery 5.7, app/autoretry.py, app/base.py, app/defaults.py, app/task.py, worker/request.py
   - id: dramatiq
     name: Dramatiq
     languages: [python]
@@ -156,8 +162,9 @@ jobs:
     enqueues_with: [send_with_options, message_with_options]
     counters: [options.retries]
     holders: {actor: 0, send_with_options: 0, message_with_options: 0}
-    harmless: [actor_name, queue_name, priority, broker, min_backoff, time_limit, max_age, notify_shutdown, store_results, result_ttl, on_success,
+    harmless: [actor_name, queue_name, priority, broker, min_backoff, max_age, notify_shutdown, store_results, result_ttl, on_success,
       on_failure, on_retry_exhausted, pipe_ignore, args, kwargs, delay, abstract, get_result, atomic]
+    timeouts: [time_limit]
     source: dramatiq 2.2.1, actor.py, middleware/
   - id: sidekiq
     name: Sidekiq
@@ -169,7 +176,7 @@ jobs:
     vetoes: [":kill", ":discard"]  # results of `sidekiq_retry_in`
     enqueues: [perform_async, perform_in, perform_at, perform_bulk]
     enqueues_with: [set, push, push_bulk]
-    holders: &ruby_holders {sidekiq_options: 0, set: 0, push: 0, push_bulk: 0, included: 0}
+    holders: &ruby_holders {sidekiq_options: 0, set: 0, push: 0, push_bulk: 0, included: 0, default_job_options: 0, default_worker_options: 0}
     evaluated: [sidekiq_retry_in]
     harmless: &ruby_harmless [queue, queue_as, priority, queue_with_priority, tags, backtrace, dead, pool, log_level, retry_queue, wait, wait_until,
       at, jitter, report, class, args, sidekiq_retries_exhausted, after_discard, log_arguments, enqueue_after_transaction_commit, private, protected,
@@ -227,11 +234,15 @@ jobs:
     counters: [self.attempts, job.attempts]
     enqueues: [dispatch, dispatchIf, dispatchUnless]
     harmless: [onQueue, connection, Connection, onConnection, delay, Delay, withoutDelay, afterCommit, beforeCommit, afterResponse, onGroup, messageGroup,
-      timeout, Timeout, failOnTimeout, FailOnTimeout, deleteWhenMissingModels, DeleteWhenMissingModels, WithoutRelations, DebounceFor, uniqueId, uniqueFor,
+      failOnTimeout, FailOnTimeout, deleteWhenMissingModels, DeleteWhenMissingModels, WithoutRelations, DebounceFor, uniqueId, uniqueFor,
       UniqueFor, uniqueVia, CountCrashesAsExceptions, tags, displayName, failed, chain, Dispatchable, InteractsWithQueue, Queueable, SerializesModels,
       Batchable, ShouldBeUnique, ShouldBeUniqueUntilProcessing, ShouldBeEncrypted, Override]
+    timeouts: [timeout, Timeout, retry_after]
+    after_timeout: [maxExceptions]
+    settings: [balance*, autoscal*, "*processes", maxtime, maxjobs, memory, nice, sleep, rest, force, block_for, after_commit, table, host, key, secret, prefix,
+      suffix, region]
     source: laravel/framework 13.50, src/Illuminate/Queue/Queue.php, Worker.php, InteractsWithQueue.php, Attributes/, Middleware/FailOnException.php,
-      Console/WorkCommand.php; Bus/Dispatcher.php, Queueable.php; Foundation/Exceptions/Handler.php
+      Console/WorkCommand.php; Bus/Dispatcher.php, Queueable.php; Foundation/Exceptions/Handler.php; config/queue.php; laravel/horizon, src/SupervisorOptions.php
   - id: asynq
     name: Asynq
     languages: [go]
@@ -241,7 +252,8 @@ jobs:
     counters: [GetRetryCount]
     retries: [MaxRetry]
     holders: {NewTask: 2, Enqueue: 1, EnqueueContext: 2, BatchEnqueueContext: 2}
-    harmless: [Queue, TaskID, Timeout, Deadline, Unique, ProcessAt, ProcessIn, Retention, Group, Header]
+    harmless: [Queue, TaskID, Unique, ProcessAt, ProcessIn, Retention, Group, Header]
+    timeouts: [Timeout, Deadline]
     source: hibiken/asynq, client.go, processor.go
 
 wrappers:

@@ -15,6 +15,7 @@ from archlint.source_code.retries.callers import CallerSearch, CallRoute, may_re
 from archlint.source_code.retries.failures import AttemptFailure, failures_of_write, later_failures
 from archlint.source_code.retries.following import follow_definition
 from archlint.source_code.retries.jobs import go, node, php, python, ruby
+from archlint.source_code.retries.jobs.in_file import unread_options
 from archlint.source_code.retries.jobs.options import Job, JobOption, OptionReader
 from archlint.source_code.retries.loops import recursions, retry_loops
 from archlint.source_code.retries.payments import provider_of
@@ -53,7 +54,7 @@ class RetriedWrite:
     `does` describes a payment, and is empty for another write. `renewed_at` is where its key gets a new value in each
     attempt, or None if it has no key. `queue` is the ID of the job's library. `files` are all that were traced.
     The job has up to `retries`, each after `delay` seconds or as the technology `backoff_of` waits. None is unknown.
-    `options` are the job's unknown options, if the write is only listed for those.
+    `options` are the job's unknown options and its timeouts, if the write is only listed for those.
     """
 
     place: CodeLine
@@ -78,14 +79,13 @@ class RetriedWrites:
     """The `writes` that were found, and the definitions that can't be parsed or are too complex to follow.
 
     The `doubtful` ones may be protected, so they only need a review. `in_jobs` are the writes that would be duplicated
-    if their job were retried, whether or not it is. It lacks the jobs whose options are `unread` for the same reasons.
+    if their job were retried, whether or not it is.
     """
 
     writes: tuple[RetriedWrite, ...]
     doubtful: tuple[RetriedWrite, ...]
     unfollowed: tuple[CodeLine, ...]
     in_jobs: tuple[RetriedWrite, ...]
-    unread: tuple[CodeLine, ...]
 
 
 def retried_writes(
@@ -114,7 +114,6 @@ class _WriteSearch:
         self._in_jobs: dict[tuple[CodeLine, str], RetriedWrite] = {}
         self._budget = RunBudget()
         self._found: dict[tuple[CodeLine, CodeLine, str, str], RetriedWrite] = {}
-        self._unread: set[CodeLine] = set()
         self._traced: set[tuple[CodeDefinition, frozenset[str]]] = set()
         self._exposed: set[CodeDefinition] = set()
         self._unfollowed: set[CodeDefinition] = set()
@@ -142,9 +141,10 @@ class _WriteSearch:
         doubtful = tuple(write for write in found if write.doubt)
         unfollowed = tuple(sorted(entry.place for entry in self._unfollowed))
         in_jobs = tuple(self._in_jobs[key] for key in sorted(self._in_jobs))
-        return RetriedWrites(writes, doubtful, unfollowed, in_jobs, tuple(sorted(self._unread)))
+        return RetriedWrites(writes, doubtful, unfollowed, in_jobs)
 
     def _trace(self, route: CallRoute) -> None:
+        tracer = None
         try:
             with self._budget.for_one_citation():
                 tracer = follow_definition(route.entry, self._code, _deciding_terms, route.files, route.names)
@@ -155,21 +155,32 @@ class _WriteSearch:
                     self._exposed.add(route.entry)
         except UNVERIFIABLE:
             self._unfollowed.add(route.entry)
-            return
-        if self._reads_options:
-            self._read_options(tracer)
+        if tracer and self._reads_options:
+            for write in self._writes_with_options(tracer):
+                self._in_jobs.setdefault((write.place, write.unit), write)
 
-    def _read_options(self, tracer: AttemptTracer) -> None:
+    def _writes_with_options(self, tracer: AttemptTracer) -> list[RetriedWrite]:
+        duplicated = {write.place for write in self._found.values() if not write.doubt}
         # Code that enqueues the job may be too complex, which must not cost the results of the job's own trace.
         try:
             with self._budget.for_one_citation():
-                for write in _at_stake_in_job(tracer):
-                    self._in_jobs.setdefault((write.place, write.unit), write)
+                writes = list(_at_stake_in_job(tracer, duplicated))
         except UNVERIFIABLE:
-            self._unread.add(tracer.trace.entry.place)
+            return list(_at_stake_in_unread_job(tracer))
+        # If the job's retries can't be evaluated, no option is known.
+        return list(_at_stake_in_unread_job(tracer)) if writes and tracer.trace.entry in self._unfollowed else writes
 
 
-def _at_stake_in_job(tracer: AttemptTracer) -> Iterator[RetriedWrite]:
+def _at_stake_in_unread_job(tracer: AttemptTracer) -> Iterator[RetriedWrite]:
+    entry = tracer.trace.entry
+    options = tuple(unread_options(entry.owner or entry.name, entry.module.path, tracer.code))
+    for write in writes_in(tracer):
+        renewed_at = write.key.renewed_in(None, ()) if write.key else None
+        if renewed_at or not write.key:
+            yield replace(_result(write, RetryRule(entry.place, ""), renewed_at, Doubt.OPTION, tracer), options=options)
+
+
+def _at_stake_in_job(tracer: AttemptTracer, duplicated: Collection[CodeLine]) -> Iterator[RetriedWrite]:
     """Yield the writes that an option would duplicate if it retried their job after any error."""
     entry = tracer.trace.entry
     jobs = _JOB_MODULES.get(entry.module.grammar.name)
@@ -181,9 +192,23 @@ def _at_stake_in_job(tracer: AttemptTracer) -> Iterator[RetriedWrite]:
         renewed_at = write.key.renewed_in(rule.scope, job.library.counters) if write.key else None
         if (write.key and not renewed_at) or _is_repeated(write, rule, tracer) is False:
             continue
-        options = OptionReader(job.library, tracer.code).of_job(job, entry)
-        unknown = tuple(option for option in options if not option.is_known)
-        yield replace(_result(write, rule, renewed_at, Doubt.OPTION, tracer), options=unknown)
+        options = list(OptionReader(job.library, tracer.code).of_job(job, entry))
+        timeouts = [option for option in options if option.is_timeout]
+        if timeouts and write.step.term.place not in duplicated and _retries_timeout(write, job, options, tracer):
+            timeouts = [replace(option, is_known=False) for option in timeouts]
+        unknown = (option for option in options if not option.is_known)
+        yield replace(_result(write, rule, renewed_at, Doubt.OPTION, tracer), options=(*unknown, *timeouts))
+
+
+def _retries_timeout(write: TracedWrite, job: Job, options: list[JobOption], tracer: AttemptTracer) -> bool:
+    """Return whether a job may run again if it is stopped for taking too long."""
+    entry = tracer.trace.entry
+    paths = {entry.module.path, *(option.place[0] for option in options)}
+    texts = [tracer.code.read(path).lower() for path in paths if path]
+    if any(word.lower() in text for word in job.library.after_timeout for text in texts):
+        return True
+    rules = _JOB_MODULES[entry.module.grammar.name].job_retries(write.step, tracer)
+    return any(rule.errors == ALL_ERRORS for rule in rules)
 
 
 def _retried_in(tracer: AttemptTracer) -> Iterator[RetriedWrite]:

@@ -9,8 +9,8 @@ from archlint.knowledge.retries import RetryLibrary, retry_facts
 from archlint.records import replace
 from archlint.source_code.retries.application import ApplicationCode, CodeClass
 from archlint.source_code.retries.following import terms_of
-from archlint.source_code.retries.jobs.options import Job, JobOption, OptionReader
-from archlint.source_code.retries.rules import values_of
+from archlint.source_code.retries.jobs.options import Job, JobOption, OptionReader, whole_option
+from archlint.source_code.retries.rules import definitions_using, values_of
 from archlint.source_code.syntax.modules import CodeDefinition, ParsedModule
 
 _JOINED = ("marks", "methods", "errors", "excluded", "attempts", "retries", "delays", "enqueues", "harmless")
@@ -45,6 +45,32 @@ def options_of(name: str, path: str, code: ApplicationCode) -> list[JobOption] |
         if _has_mark(definition, library):
             return list(reader.of_job(Job(name, library), definition))
     return [option for found in definitions for option in _beside_limits(found, library, code)] or None
+
+
+def unread_options(name: str, path: str, code: ApplicationCode) -> Iterator[JobOption]:
+    """Yield all that may configure or enqueue a job as unknown options. Unlike reading them, this traces nothing."""
+    module = code.module(path)
+    library = _any_library(module.grammar.name) if module else None
+    if module is None or library is None:
+        return
+    for ancestor in code.ancestors(CodeClass(module, name)):
+        members = (found for found in ancestor.module.definitions if found.owner == ancestor.name)
+        configuring = [found for found in members if found.name not in library.methods]
+        yield from map(whole_option, configuring)
+        # One more option stands for the class, so that removing a member also shows.
+        place = ancestor.module.path, ancestor.declared.line
+        spelling = hash((*ancestor.head.split(), len(configuring)))
+        yield JobOption(spelling, place, frozenset([place]), is_known=False, is_limit=True)
+    functions = [found for found in module.by_name.get(name, ()) if not found.owner]
+    for function in functions:
+        decorators = function.source.partition(f"def {name}(")[0]  # or all of it, outside Python
+        yield replace(whole_option(function), spelling=hash(tuple(decorators.split())))
+    if library.enqueues:
+        methods = {*library.enqueues, *library.holders}.difference(library.marks)
+        users = [user for user in definitions_using(name, code) if any(map(user.mentions, methods))]
+    else:  # only the name of a queue leads to the job
+        users = list(code.definitions_with(*(f"{holder}(" for holder in library.holders)))
+    yield from (whole_option(user) for user in users if user not in functions)
 
 
 def _has_mark(definition: CodeDefinition, library: RetryLibrary) -> bool:

@@ -21,6 +21,7 @@ from archlint.source_code.tracing.simplifying import entry_of
 from archlint.source_code.tracing.terms import NOTHING, Term
 from archlint.source_code.tracing.trace import CodeTrace, Step
 
+_QUEUE_VARIABLE = re.compile(r"\bconst (\w{1,80}+)[^=\n]{0,200}+= new Queue\b")
 _ARGUMENT = r"""\(\s*(["'`]?)([\w.:{}-]+)"""
 
 
@@ -101,7 +102,8 @@ def _adding(queue: str, write: Step, tracer: AttemptTracer) -> Iterator[Term]:
 @lru_cache(maxsize=2)  # one for each revision
 def _producer_calls(code: ApplicationCode) -> list[Term]:
     definitions = code.definitions_with("new Queue", "BullModule.", ".add(", ".addBulk(")
-    producers = (found for found in definitions if "queue" in found.module.text.lower())
+    names = {name for path in code.having("new Queue") for name in _QUEUE_VARIABLE.findall(code.read(path))}
+    producers = (found for found in definitions if "queue" in found.module.text.lower() or names & found.words)
     return [term for found in (*producers, *_module_decorators(code)) for term in terms_of(found, code)]
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
+from fnmatch import fnmatchcase
 
 from archlint.knowledge.retries import RetryLibrary, retry_facts
 from archlint.records import dataclass, replace
@@ -29,24 +30,29 @@ class JobOption:
     lines: frozenset[CodeLine]
     is_known: bool
     is_limit: bool
+    is_timeout: bool = False
 
 
 @dataclass(frozen=True, slots=True)
 class Job:
-    """A job, with the `classes` and the `calls` that configure it. Its code is `scope`, or else the whole trace."""
+    """A job, with the `classes`, `calls` and global `settings` that configure it.
+
+    Its code is `scope`, or else the whole trace.
+    """
 
     name: str
     library: RetryLibrary
     classes: Sequence[CodeClass] = ()
     calls: Sequence[Term] = ()
     scope: Term | None = None
+    settings: Sequence[Term] = ()
 
 
 class OptionReader:
     def __init__(self, library: RetryLibrary, code: ApplicationCode) -> None:
         self._library = library
         self._code = code
-        self._harmless = {*library.harmless, *library.marks, *library.delays, *library.queues}
+        self._harmless = {*library.harmless, *library.marks, *library.delays, *library.queues, *library.timeouts}
         self._evaluated = {*library.limits, *library.errors, *library.excluded, *library.evaluated}
 
     def of_job(self, job: Job, entry: CodeDefinition) -> Iterator[JobOption]:
@@ -55,6 +61,20 @@ class OptionReader:
             yield from self.of_class(declared)
         yield from self.in_terms(job.calls)
         yield from self.at_enqueues(job.name.rpartition(".")[2])
+        yield from self._of_settings(job.settings)
+
+    def _of_settings(self, terms: Iterable[Term]) -> Iterator[JobOption]:
+        for term in terms:
+            name = term.label.lower().removeprefix("celery_")
+            if term.kind in ("collection", "spread"):
+                yield from self._of_settings(term.parts)
+            elif term.kind != "pair":
+                yield from self.in_terms([term])
+            elif not any(fnmatchcase(name, pattern) for pattern in self._library.settings):
+                # Celery's `task_acks_late` is the default of `acks_late`.
+                is_default = name.startswith("task_") or name in self._harmless
+                label = name.removeprefix("task_") if is_default else term.label
+                yield self._option(_setting(label, term.parts[1], term.place))
 
     def in_terms(self, terms: Iterable[Term], holder: str = "") -> Iterator[JobOption]:
         """Yield the options in decorators, macros or arguments. A value that can't be evaluated is one option."""
@@ -76,7 +96,8 @@ class OptionReader:
         is_known = name in self._harmless or name in self._evaluated
         # A variable has the name of an option by chance.
         is_named = term.kind in (*CALLS, "pair")
-        return JobOption(spelling, term.place, lines, is_known and is_named, name in self._library.limits)
+        is_limit = name in self._library.limits
+        return JobOption(spelling, term.place, lines, is_known and is_named, is_limit, name in self._library.timeouts)
 
     def of_decorators(self, function: CodeDefinition) -> Iterator[JobOption]:
         if not function.is_function or function.node.kind != "function":
@@ -171,7 +192,13 @@ def _or_whole(definition: CodeDefinition, options: Iterator[JobOption]) -> list[
     try:
         return list(options)
     except UNVERIFIABLE:
-        return [JobOption(hash(definition.tokens), definition.place, frozenset(), is_known=False, is_limit=False)]
+        return [whole_option(definition)]
+
+
+def whole_option(definition: CodeDefinition) -> JobOption:
+    """Return all of a definition as one unknown option, which may be a limit."""
+    lines = frozenset((definition.module.path, line) for line in definition.lines)
+    return JobOption(hash(definition.tokens), definition.place, lines, is_known=False, is_limit=True)
 
 
 def _uses(user: CodeDefinition, member: str) -> bool:

@@ -53,7 +53,12 @@ def job_retries(_: Step, tracer: AttemptTracer) -> Iterator[RetryRule]:
 def job_around(_: Step, tracer: AttemptTracer) -> Job | None:
     laravel = retry_facts().jobs["laravel"]
     job = job_class(tracer, laravel)
-    return Job(job.name, laravel, [job]) if job else None
+    if job is None:
+        return None
+    groups = [*_supervisors(tracer.code), *_configured("queue", ["connections"], tracer.code)]
+    return Job(
+        job.name, laravel, [job], settings=[group.parts[1] if group.kind == "pair" else group for group in groups]
+    )
 
 
 def _settings(names: Sequence[str], job: CodeClass, code: ApplicationCode) -> list[CodeDefinition | Term]:
@@ -124,15 +129,24 @@ def _workers(code: ApplicationCode) -> Iterator[tuple[list[str], Term | None]]:
 
 def _horizon_workers(code: ApplicationCode) -> Iterator[tuple[list[str], Term | None]]:
     """Yield the queues and the `tries` of each supervisor that Horizon runs in production."""
-    modules = (code.module(path) for path in code.sources if path.endswith("config/horizon.php"))
+    supervisors = _supervisors(code)
+    for name in dict.fromkeys(supervisor.label for supervisor in supervisors):
+        options = [supervisor for supervisor in supervisors if supervisor.label == name]
+        queues = [term.name for value in values_of(["queue"], options)[:1] for term in value.walk()]
+        yield queues or [_DEFAULT_QUEUE], next(iter(values_of(["tries"], options)), None)
+
+
+def _supervisors(code: ApplicationCode) -> list[Term]:
+    """Return Horizon's supervisors for production, and then their defaults."""
+    return [*_configured("horizon", ["environments", "production"], code), *_configured("horizon", ["defaults"], code)]
+
+
+def _configured(name: str, keys: Sequence[str], code: ApplicationCode) -> Iterator[Term]:
+    """Yield the entries under these nested keys of a file in `config/`."""
+    modules = (code.module(path) for path in code.sources if path.endswith(f"config/{name}.php"))
     for statement in (found for module in modules if module for found in module.definitions):
-        if statement.node.kind != "exit":
-            continue
-        configuration = AttemptTracer(statement, code, frozenset(), None).visit(statement.node.children[0])
-        defaults = entry_of(configuration, "defaults") or NOTHING
-        production = entry_of(entry_of(configuration, "environments") or NOTHING, "production") or NOTHING
-        supervisors = [*production.parts, *defaults.parts]
-        for name in dict.fromkeys(supervisor.label for supervisor in supervisors):
-            options = [supervisor for supervisor in supervisors if supervisor.label == name]
-            queues = [term.name for value in values_of(["queue"], options)[:1] for term in value.walk()]
-            yield queues or [_DEFAULT_QUEUE], next(iter(values_of(["tries"], options)), None)
+        if statement.node.kind == "exit":
+            value = AttemptTracer(statement, code, frozenset(), None).visit(statement.node.children[0])
+            for key in keys:
+                value = entry_of(value, key) or NOTHING
+            yield from value.parts

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
+from functools import lru_cache
 
 from archlint.knowledge.retries import RetryLibrary, retry_facts
 from archlint.records import replace
-from archlint.source_code.retries.application import CodeClass, class_of
+from archlint.source_code.retries.application import ApplicationCode, CodeClass, class_of
 from archlint.source_code.retries.attempts import AttemptTracer, class_names
 from archlint.source_code.retries.following import terms_of, value_of
 from archlint.source_code.retries.jobs.classes import inherited, job_class
@@ -22,7 +23,7 @@ from archlint.source_code.retries.rules import (
     requested_retries,
     values_of,
 )
-from archlint.source_code.retries.signs import is_for_production
+from archlint.source_code.retries.signs import CELERY_CONF, is_for_production
 from archlint.source_code.tracing.terms import NOTHING, Term
 from archlint.source_code.tracing.trace import Step
 
@@ -52,7 +53,28 @@ def job_around(write: Step, tracer: AttemptTracer) -> Job | None:
     # A base class of another package is an unknown option.
     bases = [] if classes else own_values_of(["base"], task.decorator.arguments)
     foreign = [Term("call", base.name, place=base.place) for base in bases]
-    return Job(task.name, task.library, classes, [*task.annotations(), *foreign])
+    settings = _celery_settings(tracer.code) if task.library.id == "celery" else []
+    return Job(task.name, task.library, classes, [*task.annotations(), *foreign], settings=settings)
+
+
+@lru_cache(maxsize=2)  # one for each revision
+def _celery_settings(code: ApplicationCode) -> list[Term]:
+    """Return what `app.conf`, the `CELERY_` constants and a module such as `celeryconfig.py` set."""
+    modules = {path for path in code.sources if path.endswith("celeryconfig.py")} | set(code.having("\ntask_"))
+    configuring = (path for path in code.having(".conf") if CELERY_CONF.search(code.read(path)))
+    paths = filter(is_for_production, sorted({*modules, *configuring, *code.having("CELERY_")}))
+    settings: list[Term] = []
+    for found in (found for module in map(code.module, paths) if module for found in module.definitions):
+        is_setting = found.name.startswith(("CELERY_", "task_")) or found.module.path.endswith("celeryconfig.py")
+        if found.name and is_setting and not found.is_function:
+            settings += [term for term in terms_of(found, code) if term.label == found.name][-1:]
+        elif CELERY_CONF.search(found.text):
+            for term in terms_of(found, code):
+                if term.name == "update" and term.receiver.name == "conf":
+                    settings += term.arguments
+                elif term.kind == "pair" and CELERY_CONF.search(code.line_at(term.place)):
+                    settings.append(term)
+    return settings
 
 
 def _tasks_around(write: Step, tracer: AttemptTracer) -> Iterator[_Task]:

@@ -25,10 +25,12 @@ from archlint.source_code.retries.rules import (
 )
 from archlint.source_code.retries.signs import is_for_production
 from archlint.source_code.syntax.modules import CodeDefinition
+from archlint.source_code.tracing.spreads import merge_of
 from archlint.source_code.tracing.terms import Term
 from archlint.source_code.tracing.trace import Step
 
 _ADAPTER = re.compile(r"^[^#\n]*queue_adapter {0,40}=([^=\n].{0,200})", re.MULTILINE)
+_DEFAULTS = ("default_job_options", "default_worker_options")
 _LIMIT_IN_YAML = re.compile(r"max_retries: *+(?:<%[^\d\n]*+(?=\d))?(\d++|\S++)")
 
 
@@ -45,14 +47,31 @@ def job_retries(_: Step, tracer: AttemptTracer) -> Iterator[RetryRule]:
 def job_around(_: Step, tracer: AttemptTracer) -> Job | None:
     sidekiq = retry_facts().jobs["sidekiq"]
     if job := job_class(tracer, sidekiq):
-        return Job(_name_of(job), sidekiq, [job])
+        return Job(_name_of(job), sidekiq, [job], _default_options(tracer.code))
     library = retry_facts().jobs["active-job"]
     job = job_class(tracer, library)
     if job is None:
         return None
     if "sidekiq" in _adapter_of(job, tracer.code):
-        library = replace(library, retries=sidekiq.retries)
+        return Job(_name_of(job), replace(library, retries=sidekiq.retries), [job], _default_options(tracer.code))
     return Job(_name_of(job), library, [job])
+
+
+def _default_options(code: ApplicationCode) -> list[Term]:
+    """Return the assignments to `Sidekiq.default_job_options` or to its entries, and what is merged into it."""
+    options: list[Term] = []
+    for term in _configuration(code):
+        if term.kind == "call" and term.receiver.name in _DEFAULTS and merge_of(term):
+            options += term.arguments
+        elif term.kind == "pair" and any(name in code.line_at(term.place) for name in _DEFAULTS):
+            options.append(term)
+    return options
+
+
+def _configuration(code: ApplicationCode) -> list[Term]:
+    statements = code.definitions_with(*_DEFAULTS, "[:max_retries]")
+    settings = (found for found in statements if found.mentions("Sidekiq") and is_for_production(found.module.path))
+    return [term for setting in settings for term in terms_of(setting, code)]
 
 
 def _name_of(job: CodeClass) -> str:
@@ -123,8 +142,5 @@ def _default_limits(code: ApplicationCode) -> list[Term]:
     """Return the retry limits in Sidekiq's configuration, first those that may disable retries."""
     texts = (text for path, text in code.settings.items() if "sidekiq" in path)
     limits = [Term("text", limit) for text in texts for limit in _LIMIT_IN_YAML.findall(text)]
-    statements = code.definitions_with("default_job_options", "default_worker_options", "[:max_retries]")
-    settings = (found for found in statements if found.mentions("Sidekiq") and is_for_production(found.module.path))
-    terms = [term for setting in settings for term in terms_of(setting, code)]
-    limits += values_of(retry_facts().jobs["sidekiq"].retries, terms)
+    limits += values_of(retry_facts().jobs["sidekiq"].retries, _configuration(code))
     return sorted(limits, key=lambda limit: limit.name == "true" or bool(count_of(limit)))

@@ -2,6 +2,7 @@
 
 import pytest
 
+from archlint.source_code.syntax.nodes import OutOfStepsError
 from tests.support.gate.repository import commit, write
 from tests.support.gate.running import report_of
 
@@ -413,3 +414,120 @@ def test_another_write_in_code_that_a_manifest_describes(archlint, body, option,
     files = {"sync.py": PYTHON, "send.py": f"@app.task(«other»)\ndef send(fee):\n    {body}\n"}
     base = filled(files, {}) | {"archlint.yaml": CITING.format(2, "sync.py:2")}
     assert verdict(archlint, base, filled(files, {"other": option})) == expected
+
+
+RENEWALS = 'import { Queue } from "bullmq";\nexport const renewals = new Queue("fees");\n'
+
+
+@pytest.mark.parametrize(("option", "expected"), [("wobble: 3", ASKS), ("attempts: 3", BLOCKS), ("delay: 3", PASSES)])
+@pytest.mark.parametrize(
+    "call",
+    [
+        'renewals.add("collect", { cents }, { «option» })',
+        'renewals.add(\n    "collect",\n    { cents },\n    {\n      «option»\n    },\n  )',
+        'renewals.add("collect", {\n    cents,\n  }, {\n    «option»\n  })',
+        'renewals.addBulk([{ name: "collect", data: { cents }, opts: { «option» } }])',
+    ],
+)
+def test_a_queue_with_any_name(archlint, call, option, expected):
+    producer = f'import {{ renewals }} from "./jobs";\nexport async function pay(cents) {{\n  await {call};\n}}\n'
+    files = {"worker.ts": BULLMQ["worker.ts"], "jobs.ts": RENEWALS, "pay.ts": producer}
+    assert verdict(archlint, filled(files, {}), filled(files, {"option": option})) == expected
+
+
+HORIZON = "<?php\nreturn [\n  'environments' => [\n    '{}' => ['one' => [\n      «new»\n    ]],\n  ],\n];\n"
+QUEUE = "<?php\nreturn [\n  'connections' => [\n    'redis' => [\n      «new»\n    ],\n  ],\n];\n"
+UPDATE = "app = Celery()\napp.conf.update(\n    timezone='UTC',\n    «new»\n)\n"
+DEFAULTS = "Sidekiq.default_job_options = {\n  'backtrace' => true,\n  «new»\n}\n"
+GLOBAL = [
+    ("celery", "shop/celery.py", UPDATE, "task_wobble=3,", ASKS),
+    ("celery", "shop/celery.py", UPDATE, "broker_transport_options={'visibility_timeout': 3},", ASKS),
+    ("celery", "shop/celery.py", UPDATE, "**load(),", ASKS),
+    ("celery", "shop/celery.py", UPDATE, "task_serializer='json', task_time_limit=3, result_expires=3,", PASSES),
+    ("celery", "shop/celery.py", "app = Celery()\n«new»\n", "app.conf.task_wobble = 3", ASKS),
+    ("celery", "shop/celery.py", "app = Celery()\n«new»\n", "app.conf['task_wobble'] = 3", ASKS),
+    ("celery", "shop/celery.py", "app = Celery()\n«new»\n", "app.conf.beat_schedule = {'a': {'wobble': 3}}", PASSES),
+    ("celery", "shop/settings.py", "DEBUG = False\n«new»\n", "CELERY_TASK_WOBBLE = 3", ASKS),
+    ("celery", "shop/settings.py", "DEBUG = False\n«new»\n", "CELERY_TASK_ACKS_LATE = True\nWOBBLE = 3", PASSES),
+    ("celery", "shop/settings.py", "DEBUG = False\n«new»\n", "CELERY_BROKER_URL = env('BROKER')", PASSES),
+    ("celery", "shop/local.py", "DEBUG = False\n«new»\n", "CELERY_TASK_WOBBLE = 3", PASSES),
+    ("celery", "celeryconfig.py", "timezone = 'UTC'\n«new»\n", "worker_wobble = 3", ASKS),
+    ("sidekiq", "config/initializers/jobs.rb", DEFAULTS, "'wobble' => 3,", ASKS),
+    ("sidekiq", "config/initializers/jobs.rb", DEFAULTS, "'queue' => 'fees',", PASSES),
+    ("sidekiq", "config/initializers/jobs.rb", "«new»\n", "Sidekiq.default_job_options['wobble'] = 3", ASKS),
+    ("sidekiq", "config/initializers/jobs.rb", "«new»\n", "Sidekiq.default_job_options.merge!(wobble: 3)", ASKS),
+    ("laravel", "config/horizon.php", HORIZON.format("production"), "'wobble' => 3,", ASKS),
+    ("laravel", "config/horizon.php", HORIZON.format("production"), "'maxProcesses' => 3, 'timeout' => 3,", PASSES),
+    ("laravel", "config/horizon.php", HORIZON.format("local"), "'wobble' => 3,", PASSES),
+    ("laravel", "config/queue.php", QUEUE, "'wobble' => 3,", ASKS),
+    ("laravel", "config/queue.php", QUEUE, "'block_for' => 3, 'retry_after' => 90,", PASSES),
+]
+
+
+@pytest.mark.parametrize(("name", "path", "code", "new", "expected"), GLOBAL)
+def test_a_global_setting(archlint, name, path, code, new, expected):
+    files = APPLICATIONS[name][0] | {path: code}
+    assert verdict(archlint, filled(files, {}), filled(files, {"new": new})) == expected
+
+
+def test_a_global_setting_passes_with_a_key(archlint):
+    files = CELERY | {"shop/celery.py": UPDATE}
+    keyed = {"key": APPLICATIONS["celery"][1]}
+    assert verdict(archlint, filled(files, keyed), filled(files, keyed | {"new": "task_wobble=3,"})) == PASSES
+
+
+@pytest.mark.parametrize(
+    ("name", "slot", "old", "new", "expected"),
+    [
+        ("celery", "option", "acks_late=True, ", "time_limit=3", PASSES),
+        ("celery", "option", "acks_late=True, acks_on_timeout=False, ", "time_limit=3", ASKS),
+        ("celery", "option", "autoretry_for=(SoftTimeLimitExceeded,), ", "soft_time_limit=3", ASKS),
+        ("celery", "option", "autoretry_for=(RateLimitError,), ", "soft_time_limit=3", PASSES),
+        ("celery", "option", f"{RETRIED}, ", "soft_time_limit=3", PASSES),  # an existing risk
+        ("celery", "enqueue", "", "eta=fee.due,", ASKS),
+        ("laravel", "member", f"{TRIES} public $maxExceptions = 1; ", "public $timeout = 300;", ASKS),
+        ("laravel", "member", "public $timeout = 300; ", f"{TRIES} public $maxExceptions = 1;", PASSES),
+        ("asynq", "option", "", ", asynq.Timeout(time.Minute)", PASSES),
+    ],
+)
+def test_a_timeout_needs_a_review_if_it_may_cause_an_attempt(archlint, name, slot, old, new, expected):
+    assert after_edit(archlint, name, {slot: old}, {slot: old + new}) == expected
+
+
+@pytest.fixture(params=["jobs.options.OptionReader.of_job", "detector._rules_around"])
+def unreadable(request, monkeypatch):
+    def fail(*_):
+        raise OutOfStepsError
+
+    monkeypatch.setattr(f"archlint.source_code.retries.{request.param}", fail)
+
+
+@pytest.mark.usefixtures("unreadable")
+@pytest.mark.parametrize(
+    ("name", "base", "head", "expected"),
+    [
+        *((name, {}, slots, ASKS) for name, slots in dict(UNKNOWN).items()),
+        *((name, {}, slots, ASKS) for name, slots in dict(UNKNOWN[::-1]).items()),
+        ("sidekiq", {}, {"member": "sidekiq_options retry: 0"}, ASKS),
+        ("sidekiq", {"member": "sidekiq_options retry: 0"}, {"member": ""}, ASKS),
+        ("sidekiq", {"key": APPLICATIONS["sidekiq"][1]}, {"option": ", wobble: 3"}, PASSES),
+        ("sidekiq", {}, {"body": "wobble(cents)"}, PASSES),
+        ("celery", {}, {"body": "wobble(fee)"}, PASSES),
+    ],
+    ids=str,
+)
+def test_a_job_whose_options_cannot_be_read(archlint, name, base, head, expected):
+    assert after_edit(archlint, name, base, head) == expected
+
+
+@pytest.mark.parametrize("unreadable", ["jobs.options.OptionReader.of_job"], indirect=True)
+@pytest.mark.parametrize(
+    ("cited", "code", "slots", "expected"),
+    [
+        ("Sync.php:5", PHP, {"member": "public $wobble = 3;"}, ASKS),
+        ("sync.py:2", PYTHON, {"option": "wobble=3,"}, ASKS),
+        ("sync.py:2", PYTHON, {"body": "wobble(fee)"}, PASSES),
+    ],
+)
+def test_a_cited_limit_whose_siblings_cannot_be_read(archlint, unreadable, cited, code, slots, expected):
+    test_a_new_sibling_of_a_cited_limit(archlint, cited, code, slots, expected)
