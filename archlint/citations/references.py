@@ -31,6 +31,7 @@ if TYPE_CHECKING:
 
 _DEFINED = re.compile(
     r"\bdef (?:self\.)?(\w+)"
+    r"|(?<=\.)(\w++) = (?:async )?function\b"
     r"|(?:(?<![.\w])|(?<=exports\.))(\w++)(?:<[^()]{0,120}>)?(?:\(|(?:: [^=()]{0,120})? :?= | \{ get)"
 )
 """What a line may define, as in `def pay`, `pay(`, `PAY = ` or `Pay { get`."""
@@ -212,7 +213,7 @@ class References:
         return Dependencies(cited.inputs, cited.home, self._before, scope)
 
     def _edits(self, span: CodeSpan, traced: Container[object], *, is_read: bool) -> Iterator[_Edit]:
-        from archlint.source_code.references import callers, helpers, moved_calls, safeguards
+        from archlint.source_code.references import callers, helpers, marker_helpers, moved_calls, safeguards
         from archlint.source_code.references.dependencies import edited_dependencies
         from archlint.source_code.references.returned_claims import ReturnedClaim
 
@@ -243,6 +244,7 @@ class References:
                 yield from ((Happening.CROSSING, found.place) for found in moved_calls.moved_calls(cited))
             yield from untraced(Happening.ANSWER, ReturnedClaim(cited, traced, is_read=is_read).edits())
             yield from untraced(Happening.DEPENDENCY, edited_dependencies(cited, dependencies))
+            yield from untraced(Happening.MARKER, marker_helpers.edited_marker_helpers(cited, dependencies, traced))
 
     def _doubt(self, span: CodeSpan, happening: Happening, place: tuple[str, int] | None) -> EditedCitation:
         current = self._follower.follow(span).new

@@ -13,7 +13,7 @@ from archlint.source_code.retries.signs import has_payment_call, has_sign
 from archlint.source_code.vocabulary import is_named
 
 _CONTAINER = re.compile(r"\s*(?:\w+ +){0,3}(?:class|module|namespace|trait) |\s*\{\s*$")
-_CONTINUATION = re.compile(r"\s*(?:\} *)?(?:rescue|ensure|except|catch|finally|else|elif|elsif)\b")
+_CONTINUATION = re.compile(r"\s*(?:\} *)?(?:rescue|ensure|except|catch|finally|else|elif|elsif)\b|\s*+\},")
 _FUNCTION = re.compile(r"\b(?:def|func|function) ++(?:self\.|\([^()\n]*+\) *+)?(\w+)")
 _OTHER_NAME = re.compile(r"\b(?:as|import) +(\w+)|\b(\w++)[?!]? *+(?:[=:;(])")
 """An alias, a variable, a field or a method without a keyword."""

@@ -49,6 +49,10 @@ def has_part(kind: str, name: str) -> bool:
     return any(part in text for part in parts_of(kind))
 
 
+def is_logger(name: str) -> bool:
+    return has_word("logger", name) or has_part("logger", name)
+
+
 def parts_of(kind: str) -> frozenset[str]:
     return _lists()[f"part/{kind}"]
 

@@ -139,7 +139,13 @@ def test_telemetry_may_move(language, call):
         ("go", "x := order.GetTotal()", Standing.HOLDS),
         ("go", "x := order.Total()", Standing.HOLDS),
         ("go", "if err := order.Zorble(); err != nil { return }", Standing.UNKNOWN),
-        ("java", "var x = order.depositCents();", Standing.HOLDS),
+        ("java", "var x = order.totalCents();", Standing.HOLDS),
+        ("py", "x = order.name.strip().title()", Standing.HOLDS),
+        ("cs", "var x = Convert.ToInt64(Math.Round(cents));", Standing.HOLDS),
+        ("php", "$x = number_format($cents / 100, 2);", Standing.HOLDS),
+        ("php", "$x = zorble_format($cents / 100, 2);", Standing.UNKNOWN),
+        ("rb", "x = zorble", Standing.UNKNOWN),
+        ("rb", "x = order.settle_now", Standing.BROKEN),
         ("java", "var x = Params.builder().setAmount(order.total()).build();", Standing.HOLDS),
         ("java", "var x = cards.zorble();", Standing.UNKNOWN),
         ("rb", "x = order.customer.email", Standing.HOLDS),
@@ -151,6 +157,51 @@ def test_a_value_that_is_computed_earlier(language, assignment, standing):
     line = f"!{assignment}"
     write = "bank.charge(x)"
     assert standing_of(language, ["CHECK", MARK, line, write], [line, "CHECK", MARK, write]) is standing
+
+
+@pytest.mark.parametrize(("language", "start"), [("go", "!x := "), ("java", "var x = "), ("rb", "x = ")])
+@pytest.mark.parametrize("value", ["order.{}()", "order.{}() + 1", "order.card().{}()", "round(order.{}())"])
+@pytest.mark.parametrize("name", ["zorble", "capture", "zorbleAmount", "nextNumber"])
+def test_a_call_that_is_used_like_a_field_may_not_move(language, start, value, name):
+    line = start + value.format(name)
+    for work in ([MARK, "bank.charge(x)"], ["seen.insert(id, x)", CHARGE]):
+        old = ["CHECK", line, *work]
+        assert standing_of(language, old, [line, "CHECK", *work]) is not Standing.HOLDS
+        assert standing_of(language, old, [start + value.format("blip"), "CHECK", *work]) is not Standing.HOLDS
+
+
+@pytest.mark.parametrize(
+    ("language", "path", "text", "standing"),
+    [
+        ("java", "O.java", "record O(String id, long zorble) {}", Standing.HOLDS),
+        ("java", "O.java", "class O { long zorble() { return z; } }", Standing.HOLDS),
+        ("java", "O.java", "class O { long zorble() { return bank.blip(z); } }", Standing.UNKNOWN),
+        ("go", "o.go", "package a\nfunc (o O) zorble() int { return o.z }", Standing.HOLDS),
+        ("rb", "db/schema.rb", "create_table :orders do |t|\n  t.integer 'zorble'\nend", Standing.HOLDS),
+        ("rb", "order.rb", "class Order\n  attr_reader :id, :zorble\nend", Standing.HOLDS),
+        ("rb", "order.rb", "class Order\n  after_save :zorble\nend", Standing.UNKNOWN),
+    ],
+)
+def test_a_declared_field_may_move(language, path, text, standing):
+    line = {"go": "!x := ", "java": "var x = ", "rb": "x = "}[language] + "order.zorble()"
+    work = [MARK, "bank.charge(x)"]
+    files = {path: text}
+    assert standing_of(language, ["CHECK", line, *work], [line, "CHECK", *work], files, files) is standing
+
+
+@pytest.mark.parametrize("language", LANGUAGES)
+@pytest.mark.parametrize(
+    ("call", "standing"),
+    [
+        ("StatsD.increment(id)", Standing.HOLDS),
+        ("dogStatsD.decrement(id)", Standing.HOLDS),
+        ("NewRelic.record_metric(id)", Standing.HOLDS),
+        ("zorble.increment(1)", Standing.UNKNOWN),
+        ("wallet.increment(cents)", Standing.BROKEN),
+    ],
+)
+def test_a_counter_is_not_the_guarded_write(language, call, standing):
+    assert standing_of(language, ["CHECK", MARK, call, CHARGE], [call, "CHECK", MARK, CHARGE]) is standing
 
 
 @pytest.mark.parametrize("language", ["py", "rb", "java"])

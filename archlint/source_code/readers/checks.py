@@ -99,6 +99,9 @@ class DuplicateCheck:
         """Return how likely a step is to be the write that the check is for."""
         if step in self.markers or any(commits(step, marker) for marker in self.markers):
             return _MARKER
+        has_data = any(term.kind == "input" and SETUP not in term.scopes for term in step.term.walk())
+        if has_verb("reports", step.term.name) and not has_data:  # `counter.increment("paid")` may be a metric
+            return _OTHER_CALL
         return _WRITE if has_verb("writes", step.term.name) or step.term.name == "fetch" else _OTHER_CALL
 
     @cached_property

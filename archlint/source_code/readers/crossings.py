@@ -6,10 +6,12 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from archlint.source_code.budget import spend
 from archlint.source_code.readers.checks import DuplicateCheck, possible_results
-from archlint.source_code.readers.effects import effects_in, joins_actions
+from archlint.source_code.readers.effects import effects_in
+from archlint.source_code.readers.fields import is_known_field
 from archlint.source_code.readers.key_uses import looked_up_keys
 from archlint.source_code.readers.markers import may_write, store_of
 from archlint.source_code.readers.matching import TracePair, terms_in
+from archlint.source_code.tracing.calls import joins_actions
 from archlint.source_code.tracing.terms import NOTHING, SELF, Term
 from archlint.source_code.tracing.trace import CodeTrace, Step
 from archlint.source_code.vocabulary import has_verb, is_named
@@ -26,8 +28,9 @@ class Crossings:
         self._given = {term.spelling for step in self._work for term in terms_in(step.term.arguments)}
         self._protected = possible_results(check.writes[0], pair.base, check.tests)
         kept = {step.term.spelling for step in (*pair.head.steps, *pair.head.elided)}
-        self._actions = [step for step in self._work if not self._is_field(step, pair.base)]
-        self.gone = [step for step in self._actions if not pair.successor(step) and step.term.spelling not in kept]
+        self._actions = [step for step in self._work if not self._may_be_field(step, pair.base)]
+        gone = (step for step in self._work if not pair.successor(step) and step.term.spelling not in kept)
+        self.gone = [step for step in gone if not self._is_field(step, pair.base)]
         """The guarded calls that the head's trace no longer has."""
 
     def moved(self) -> Iterator[Term]:
@@ -40,13 +43,11 @@ class Crossings:
         for new in effects_in(self._head):
             # Equal calls in two branches can't be told apart.
             originals = twins.get(new.term.spelling) or ([predecessors[new]] if new in predecessors else [])
-            if self._is_field(new, self._head):
-                continue
             if originals:
                 is_moved = self._is_exposed(new, originals) or self._no_longer_prepares(new, originals)
             else:
                 is_moved = not self._is_behind_check(new) and self._may_do_guarded_work(new)
-            if is_moved:
+            if is_moved and not self._is_field(new, self._head):
                 yield new.term
 
     def _rows(self, steps: Iterable[Step], trace: CodeTrace) -> set[int]:
@@ -90,6 +91,8 @@ class Crossings:
             return True
         spend(len(self._work))
         call = new.term
+        if self._may_be_field(new, self._head):
+            return any(old.term.name == call.name for old in self._work)
         work = [step.term for step in self._actions]
         if any(_has_same_client(old, call) for old in work):
             return True
@@ -105,7 +108,10 @@ class Crossings:
         return not values.isdisjoint(_values_of(new.parts))
 
     def _is_field(self, step: Step, trace: CodeTrace) -> bool:
-        """Return whether a call reads a record's field, in a language where that looks like any other call.
+        return self._may_be_field(step, trace) and is_known_field(step.term, trace)
+
+    def _may_be_field(self, step: Step, trace: CodeTrace) -> bool:
+        """Return whether a call is used like a record's field, in a language where that is a call.
 
         Example: `cents = order.total()`, if `cents` is then given to a guarded call other than the marker.
         """

@@ -10,10 +10,10 @@ from itertools import takewhile
 
 from archlint.source_code.budget import spend, trace_cache
 from archlint.source_code.readers.markers import is_claim
-from archlint.source_code.tracing.calls import is_call_named, is_logging
+from archlint.source_code.tracing.calls import is_call_named, is_inert, joins_actions
 from archlint.source_code.tracing.terms import CALLS, NOTHING, SETUP, Term
 from archlint.source_code.tracing.trace import CodeTrace, Step
-from archlint.source_code.vocabulary import has_verb, has_word, is_named, plain, words_in
+from archlint.source_code.vocabulary import has_verb, is_named, words_in
 
 _SELECT = re.compile(r"\s{0,200}select\s(?:count\(|[^(]){1,500}?\sfrom\s[^(]{1,2000}$", re.IGNORECASE)
 """A query without function calls, which may do anything."""
@@ -47,54 +47,6 @@ def _may_have_effect(step: Step, trace: CodeTrace) -> bool:
     if step.is_statement or is_claim(call):
         return True
     return not _only_returns_a_value(call)
-
-
-def is_inert(call: Term) -> bool:
-    """Return whether a call has no effect that a duplicate could repeat, even if its result isn't used.
-
-    Examples: `log.info(text)`, `span.set_attribute(name, id)`, `message.ack()`, and `ids.append(id)` on a local list.
-    """
-    if joins_actions(call.name):
-        return False
-    if _is_telemetry(call) or is_call_named("inert", call):
-        return True
-    if call.receiver.kind == "collection" and SETUP not in call.receiver.scopes:
-        return True
-    return _is_answer(call) or _fills_local_object(call)
-
-
-def joins_actions(name: str) -> bool:
-    return has_word("conjunction", name)
-
-
-def _is_telemetry(call: Term) -> bool:
-    if call.receiver is NOTHING:
-        return is_named("prints", call.name) or words_in(call.name)[:1] == ("log",)
-    *methods, root = call.chain()
-    if root.kind in ("name", "new") and all(is_named("metric method", method.name) for method in methods):
-        return True
-    last_words = ("".join(words_in(owner.name)[-1:]) for owner in call.receiver.chain())
-    may_report = has_verb("reports", call.name) or not has_verb("writes", call.name)
-    is_reporter = plain(call.receiver.name) == "log" or any(is_named("telemetry", word) for word in last_words)
-    return is_logging(call) or (may_report and is_reporter)
-
-
-def _is_answer(call: Term) -> bool:
-    is_on_response = any(is_named("response", term.name) for term in call.receiver.chain())
-    return is_on_response and (is_named("answers", call.name) or has_verb("responds", call.name))
-
-
-def _fills_local_object(call: Term) -> bool:
-    """Return whether a call is a step of a builder, or a plain setter of new options or of headers."""
-    if any(words_in(term.name)[-1:] == ("builder",) for term in takewhile(_is_unbuilt, call.receiver.chain())):
-        return not has_verb("writes", call.name)
-    owner = call.receiver
-    is_local = owner.kind == "new" and SETUP not in owner.scopes and has_word("options", owner.name)
-    return has_verb("builds", call.name) and (is_local or plain(owner.name) in ("header", "headers"))
-
-
-def _is_unbuilt(term: Term) -> bool:
-    return words_in(term.name) != ("build",)
 
 
 def _only_returns_a_value(call: Term) -> bool:

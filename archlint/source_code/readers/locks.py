@@ -7,10 +7,10 @@ from collections.abc import Hashable, Iterator, Sequence
 
 from archlint.source_code.budget import spend, trace_cache
 from archlint.source_code.readers.checks import DuplicateCheck, possible_results
-from archlint.source_code.readers.effects import effects_in, is_inert
+from archlint.source_code.readers.effects import effects_in
 from archlint.source_code.readers.markers import is_claim, locks_row, lookup_terms, meaning_of
 from archlint.source_code.readers.matching import TracePair
-from archlint.source_code.tracing.calls import is_call_named, is_retry
+from archlint.source_code.tracing.calls import is_call_named, is_inert, is_retry
 from archlint.source_code.tracing.conditions import NEVER
 from archlint.source_code.tracing.terms import DETACHED, NOTHING, SELF, SETUP, Term
 from archlint.source_code.tracing.trace import CodeTrace, Step

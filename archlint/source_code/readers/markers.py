@@ -9,7 +9,7 @@ from itertools import takewhile
 
 from archlint.source_code.budget import spend, trace_cache
 from archlint.source_code.readers.quantities import quantity_of
-from archlint.source_code.tracing.calls import is_building, is_computing, is_sending
+from archlint.source_code.tracing.calls import is_building, is_computing, is_inert, is_sending
 from archlint.source_code.tracing.terms import CALLS, NOTHING, SELF, SETUP, Term
 from archlint.source_code.tracing.trace import CodeTrace, Step, is_error
 from archlint.source_code.vocabulary import has_part, has_verb, has_word, is_named, plain, words_in
@@ -121,7 +121,7 @@ def may_write(step: Step) -> bool:
     call = step.term
     if call.kind != "call" or SETUP in call.scopes:
         return False
-    if _is_local(call) or _is_response(call):
+    if is_inert(call) or _is_local(call) or _is_response(call):
         return False
     if _is_known_write(call):
         return True
@@ -129,13 +129,8 @@ def may_write(step: Step) -> bool:
 
 
 def _is_local(call: Term) -> bool:
-    """Return whether a call only computes a value, wraps other code, or works on a collection that the code made.
-
-    Example: `json.dumps(order)`, `db.transaction(callback)`, or `ids.add(id)` after `ids = {first_id}`.
-    """
-    if is_computing(call) or has_word("wrapper", call.name):
-        return True
-    return call.receiver.kind == "collection" and SETUP not in call.receiver.scopes
+    """Return whether a call only computes a value or wraps other code: `json.dumps(order)`, `db.transaction(f)`."""
+    return is_computing(call) or has_word("wrapper", call.name)
 
 
 def _is_response(call: Term) -> bool:

@@ -12,6 +12,7 @@ from archlint.source_code.budget import spend
 from archlint.source_code.references.cited_code import ChangedReference, CitedCode, is_common, stem_of
 from archlint.source_code.syntax.codebase import Codebase, NameUse
 from archlint.source_code.syntax.comments import blank_comments
+from archlint.source_code.syntax.members import DeclaredField, members_named, outline_without_fields, schema_fields
 from archlint.source_code.syntax.modules import CodeDefinition, ParsedModule
 from archlint.source_code.syntax.nodes import EMPTY, SyntaxNode
 from archlint.source_code.syntax.statements import outline_of, own_nodes, sources_of, statements_in, variables_in
@@ -24,7 +25,11 @@ _SHORT_FILE = 4000
 """Characters."""
 _REMEMBERED_FILES = 512
 _ENUM = re.compile(r"enum\b(?<!\wenum)([^{\[\n]{0,120}+)\s{0,80}+[{\[]([^}\]]{0,9000}+)")
-_GO_DEFINITION = re.compile(r"\n(?:func (?:\([^()\n]*+\) )?(\w++)|(?:\t|const |var )(\w++)[\w .]*+= )")
+_GO_DEFINITION = re.compile(
+    r"\n(?:func (?:\([^()\n]*+\) )?(\w++)|(?:\t|const |var )(\w++)[\w .]*+= |\t([A-Z]\w*+) ++[\w*\[])"
+)
+_GETTER = re.compile(r"(?:get|is)([A-Z])(\w*+)")
+"""Lombok generates `getPaidAt` for the field `paidAt`."""
 _ACCESSOR = re.compile(r"^(?:scope|get)(?=[A-Z])|(?<=[a-z])Attribute$")
 """Laravel runs `scopePaid` for `paid()`, and `getIsPaidAttribute` for `is_paid`."""
 
@@ -61,11 +66,35 @@ def edited_dependencies(cited: CitedCode, old: Dependencies) -> Iterator[Changed
         after = new.by_name.get(name, [])
         lost = _only_in(before, after)
         gained = _only_in(after, before)
+        if len(lost) == len(gained) == 1 and _differ_in_other_fields(lost[0], gained[0], old, home):
+            continue
         # The head may just no longer reach a definition, which is an edit of its user.
         for dependency in lost if name in new.by_name else ():
             yield ChangedReference(dependency.definition, gained[0].place if gained else None)
-        if gained and not lost:
+        if not lost and any(_may_override(dependency, old) for dependency in gained):
             yield ChangedReference(None, gained[0].place)
+
+
+def _may_override(gained: Dependency, used: Dependencies) -> bool:
+    """Return whether it is anything but a field of a class that the safeguard hasn't used."""
+    new = gained.definition
+    return not isinstance(new, DeclaredField) or any(found.owner == new.owner for found in used.definitions)
+
+
+def _differ_in_other_fields(old: Dependency, new: Dependency, used: Dependencies, home: CodeDefinition) -> bool:
+    """Return whether two versions of a schema only differ in fields that the safeguard's code doesn't name."""
+    if old.definition is None or new.definition is None or not schema_fields(old.definition):
+        return False
+    words = home.words.union(*(found.words for found in used.definitions if found.is_function))
+    return outline_without_fields(old.definition, words) == outline_without_fields(new.definition, words)
+
+
+def dependency_on(name: str, definition: CodeDefinition) -> Dependency:
+    if isinstance(definition, DeclaredField):
+        outline = definition.outline
+    else:
+        outline = definition.tokens if definition.is_rejected else outline_of(definition.node)
+    return Dependency(name, outline, definition.place, definition)
 
 
 def _only_in(dependencies: Sequence[Dependency], others: Sequence[Dependency]) -> list[Dependency]:
@@ -104,10 +133,10 @@ class Dependencies:
             for user, nodes in users:
                 for use in _uses_among(nodes, user):
                     known = found.setdefault(use.name, [])
-                    meanings = [meaning for meaning in self._meanings(use, user) if meaning not in known]
+                    meanings = [meaning for meaning in self.meanings(use, user) if meaning not in known]
                     known += meanings
                     helpers += (meaning.definition for meaning in meanings if meaning.definition)
-            users = [(helper, _nodes_of(helper)) for helper in dict.fromkeys(helpers) if helper not in seen]
+            users = [(helper, nodes_of(helper)) for helper in dict.fromkeys(helpers) if helper not in seen]
             seen.update(helpers)
         return found
 
@@ -134,20 +163,24 @@ class Dependencies:
         """Return whether a definition only has the name of a member, which is used on an object of another class."""
         return definition not in self.definitions and definition in self._in_other_classes
 
-    def _meanings(self, use: SyntaxNode, user: CodeDefinition) -> Iterator[Dependency]:
+    def meanings(self, use: SyntaxNode, user: CodeDefinition) -> Iterator[Dependency]:
         receiver = use.children[0] if use.children else EMPTY
         imported = user.module.imports.get(use.name) if receiver.kind == "empty" else None
         name = (imported.name if imported else use.name).rstrip("?!")
         modules = self._modules_defining(name, user, receiver.name or use.name)
         namesakes = [found for module in modules for found in _declarations_of(name, module)]
+        if not namesakes and use.kind == "call" and (getter := _GETTER.fullmatch(name)):
+            field = getter[1].lower() + getter[2]
+            holders = self._modules_defining(field, user, receiver.name)
+            namesakes = [found for module in holders for found in members_named(field, module)]
         if receiver.kind == "empty":
             chosen = self._without_receiver(use, user, namesakes)
         else:
             chosen = self._on_receiver(use, user, namesakes)
         for definition in chosen:
-            if definition is not self._home and not _is_column(definition):
-                outline = definition.tokens if definition.is_rejected else outline_of(definition.node)
-                yield Dependency(use.name, outline, definition.place, definition)
+            is_in_home = definition.module is self._home.module and definition.lines.start in self._home.lines
+            if definition is not self._home and not (is_in_home and definition.owner != self._home.owner):
+                yield dependency_on(use.name, definition)
         for module in modules:
             yield from _enum_members(use, receiver, module)
             yield from _getter_blocks(use, module)
@@ -219,7 +252,7 @@ class Dependencies:
             return members
         if members := in_module or self._members_of(hints, namesakes):
             return members
-        members = [found for found in namesakes if found.owner]
+        members = [found for found in namesakes if found.owner and self._may_be_member(found, user)]
         if is_common(use.name):
             words = {word for hint in hints for word in words_in(hint) if not is_named("no table", word)}
             return [found for found in members if not words.isdisjoint(words_in(found.owner))]
@@ -228,6 +261,13 @@ class Dependencies:
             members = [found for found in members if any(found.owner in text for text in texts)]
         is_library = receiver.name in user.module.imports and not self._code.paths_for(user.module, receiver.name)
         return [found for found in members if found.is_extension or not (is_library or has_class)]
+
+    def _may_be_member(self, member: CodeDefinition, user: CodeDefinition) -> bool:
+        """Return whether it is a method, a constant, or a field with a telling name or of a class that is named."""
+        words = words_in(member.name)
+        if not isinstance(member, DeclaredField) or (len(words) > 1 and not is_named("row id", words[-1])):
+            return True
+        return any(member.owner in found.module.text for found in (user, self._home))
 
     def _members_of(self, classes: Iterable[str], namesakes: Sequence[CodeDefinition]) -> list[CodeDefinition]:
         """Return the definitions that these classes have or inherit, and those that override them."""
@@ -271,8 +311,9 @@ def _classes_in(text: str) -> list[str]:
     return [name for pattern in patterns for name in re.findall(pattern, text)]
 
 
-def _nodes_of(definition: CodeDefinition) -> list[SyntaxNode]:
-    statements = () if definition.is_rejected else statements_in(definition.node)
+def nodes_of(definition: CodeDefinition) -> list[SyntaxNode]:
+    is_opaque = definition.is_rejected or isinstance(definition, DeclaredField)
+    statements = () if is_opaque else statements_in(definition.node)
     return [node for statement in statements for node in own_nodes(statement)]
 
 
@@ -317,7 +358,12 @@ def _go_names(text: str) -> frozenset[str]:
 
 def _declarations_of(name: str, module: ParsedModule) -> Iterator[CodeDefinition]:
     """Yield the definitions of a name, also by a macro such as `scope :paid`. A class stands for its default scope."""
+    members = members_named(name, module)
+    yield from members
+    fields = {found.owner for found in members if isinstance(found, DeclaredField)}
     for definition in module.definitions:
+        if definition.name == name and definition.owner in fields and _is_column(definition):
+            continue
         if definition.owner == name:
             is_declared = _is_default_scope(definition)
         elif definition.name:

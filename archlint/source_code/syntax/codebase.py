@@ -100,7 +100,7 @@ class Codebase:
         if not use.qualifier and use.name in module.imports:
             yield from self.paths_for(module, use.name)
         elif "shared-folder" in module.grammar.traits:
-            yield from self._sources_in(posixpath.dirname(module.path), module)
+            yield from self.sources_in(posixpath.dirname(module.path), module)
         elif use.qualifier or "implicit-self" in module.grammar.traits:
             for base in module.bases.get(use.owner, ()):
                 yield from self.paths_for(module, base)
@@ -117,7 +117,7 @@ class Codebase:
         """Return the existing files in a module's language for some paths without a suffix."""
         stems = dict.fromkeys(map(posixpath.normpath, paths))
         if "shared-folder" in module.grammar.traits:
-            return [path for stem in stems for path in self._sources_in(stem, module)]
+            return [path for stem in stems for path in self.sources_in(stem, module)]
         suffixes = language_of(module.path).suffixes
         files = (f"{stem}{index}.{suffix}" for stem in stems for index in _INDEX_FILES for suffix in suffixes)
         return [file for file in files if file in self.list_folder(file.rpartition("/")[0])]
@@ -158,7 +158,7 @@ class Codebase:
                     return aliases_in(config, self.read)
         return {}
 
-    def _sources_in(self, folder: str, module: ParsedModule) -> Iterable[str]:
+    def sources_in(self, folder: str, module: ParsedModule) -> Iterable[str]:
         paths = (path for path in self.list_folder(folder) if grammar_of(path) == module.grammar)
         return [path for path in paths if "_test." not in path][:_MAX_SEARCHED_FILES]
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterable, Iterator
 
 from archlint.source_code.syntax.nodes import SyntaxNode
-from archlint.source_code.vocabulary import has_verb, has_word, is_named
+from archlint.source_code.vocabulary import has_verb, is_logger, is_named
 
 
 def statements_in(definition: SyntaxNode) -> Iterator[SyntaxNode]:
@@ -21,7 +21,7 @@ def _is_logging(statement: SyntaxNode) -> bool:
     receiver = statement.children[0]
     if receiver.kind == "empty":
         return is_named("prints", statement.name)
-    return has_verb("logs", statement.name) and any(has_word("logger", node.name) for node in receiver.walk())
+    return has_verb("logs", statement.name) and any(is_logger(node.name) for node in receiver.walk())
 
 
 def own_nodes(statement: SyntaxNode) -> Iterator[SyntaxNode]:

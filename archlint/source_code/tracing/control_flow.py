@@ -6,7 +6,6 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 from archlint.source_code.budget import spend
-from archlint.source_code.syntax.modules import CodeDefinition
 from archlint.source_code.syntax.nodes import EMPTY, SyntaxNode
 from archlint.source_code.tracing.conditions import NEVER, Condition
 from archlint.source_code.tracing.memory import CallFrame, TraceMemory, Writes
@@ -20,10 +19,10 @@ _STEPS_PER_NODE = 5
 class ControlFlow:
     """`visit` calls the method named after a node's kind. It follows both arms of a branch, and a loop once."""
 
-    def __init__(self, entry: CodeDefinition) -> None:
-        self.trace = CodeTrace(entry)
+    def __init__(self, trace: CodeTrace) -> None:
+        self.trace = trace
         self.memory = TraceMemory(self.trace)
-        self.frame = CallFrame(entry)
+        self.frame = CallFrame(trace.entry)
         self.statement = EMPTY
         self.calls: list[CodeLine] = []
         self._conditions = self.trace.conditions

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from functools import cache, cached_property, reduce
 
 from archlint.records import dataclass
-from archlint.source_code.syntax.codebase import NameUse
+from archlint.source_code.syntax.codebase import Codebase, NameUse
 from archlint.source_code.syntax.modules import CodeDefinition
 from archlint.source_code.syntax.nodes import SyntaxNode
 from archlint.source_code.tracing.calls import is_call_named
@@ -50,8 +50,9 @@ class Branch:
 class CodeTrace:
     """The tracer fills this in, and readers only read it."""
 
-    def __init__(self, entry: CodeDefinition) -> None:
+    def __init__(self, entry: CodeDefinition, codebase: Codebase) -> None:
         self.entry = entry
+        self.codebase = codebase
         self.conditions = Conditions()
         self.steps: list[Step] = []
         self.elided: dict[Step, Term] = {}

@@ -11,6 +11,7 @@ from archlint.source_code.budget import TRACE_STEPS, limited_to
 from archlint.source_code.merges import merge_named
 from archlint.source_code.syntax.codebase import Codebase, NameUse
 from archlint.source_code.syntax.exports import ImportedName, exports_in
+from archlint.source_code.syntax.members import schema_fields
 from archlint.source_code.syntax.modules import CodeDefinition, ParsedModule
 from archlint.source_code.syntax.nodes import EMPTY, YIELD, SyntaxNode, UnverifiableError
 from archlint.source_code.tracing.calls import is_call_named, is_getter, is_logging, is_retry
@@ -59,7 +60,7 @@ class Tracer(ControlFlow):
     def __init__(
         self, entry: CodeDefinition, codebase: Codebase, visible: frozenset[str], only: frozenset[str] | None
     ) -> None:
-        super().__init__(entry)
+        super().__init__(CodeTrace(entry, codebase))
         self._codebase = codebase
         self._visible = visible
         self._only = only
@@ -163,6 +164,8 @@ class Tracer(ControlFlow):
         """Return the value of a constant, a field, a property or a function, or None if it isn't known."""
         definition = definitions[-1]
         if definition.is_constructor:
+            return None
+        if schema_fields(definition):  # `references/` compares the fields that a check uses
             return None
         if not definition.is_function:
             value = self._global(definition)
@@ -290,6 +293,9 @@ class Tracer(ControlFlow):
             value = self._operate(node, self.visit(target), [source])
         else:
             value = self.term("collection", node) if source is EMPTY else self.visit(source)
+            is_bare_call = source.kind == "name" and source.name.islower() and source.name not in self.frame.variables
+            if is_bare_call and value in self.trace.unresolved and self.frame.has_trait("bare-calls"):
+                self.memory.elide(self.term("call", source, NOTHING, name=source.name), value, is_statement=False)
         self.bind(target, value, is_new=node.kind == "declare")
         return value
 

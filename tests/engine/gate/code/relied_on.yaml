@@ -499,3 +499,293 @@
   edits:
     - [it returns something else, passes, pay.py, "return r.id", "return r"]
     - [it handles another error, passes, pay.py, "    return r.id", "    try:\n        mail.send(r)\n    except MailError:\n        pass\n    return r.id"]
+
+- id: the helpers that save a marker
+  value: *key
+  line: 3
+  files:
+    shop/pay.py: |
+      def pay(order_id):
+          order = session.get(Order, order_id)
+          if order.is_closed():
+              return
+          gateway.charge(order.money())
+          order.zorble()
+          order.tell()
+          session.commit()
+    shop/models.py: |
+      from shop.states import DONE
+
+
+      class Order(Base):
+          state: Mapped[str] = mapped_column(String(20), comment="Where it is")
+          note: Mapped[str]
+
+          def is_closed(self):
+              return self.state in ("paid", "void")
+
+          def zorble(self):
+              self._move(DONE)
+
+          def _move(self, target):
+              self.state = target
+
+          def money(self):
+              return self.cents / 100
+
+          def tell(self):
+              self.note = "Thanks"
+              mailer.send(self.address, self.state)
+    shop/states.py: |
+      DONE = "paid"
+      LATE = "late"
+  edits:
+    - [another state, review, shop/models.py, "_move(DONE)", "_move('waiting')"]
+    - [it saves nothing, review, shop/models.py, "self._move(DONE)", "pass"]
+    - [its helper, review, shop/models.py, "self.state = target", "self.wanted = target"]
+    - [its constant, review, shop/states.py, '"paid"', '"waiting"']
+    - [the field is no column, review, shop/models.py, ': Mapped[str] = mapped_column(String(20), comment="Where it is")', " = None"]
+    - [the field's comment, passes, shop/models.py, "Where it is", "Its state"]
+    - [a log line, passes, shop/models.py, "        self._move", "        log.info(self.id)\n        self._move"]
+    - [another constant, passes, shop/states.py, '"late"', '"dunning"']
+    - [another field, passes, shop/models.py, "note: Mapped[str]", "note: Mapped[str | None]"]
+    - [a method that only reads it, passes, shop/models.py, "Thanks", "Thank you"]
+    - [a method that the write uses, passes, shop/models.py, "/ 100", "/ 100.0"]
+
+- id: methods and fields that are assigned in JavaScript
+  value: *key
+  line: 4
+  files:
+    pay.js: |
+      const { Order } = require("./order");
+      async function pay(orderId) {
+        const order = await Order.findById(orderId);
+        if (order.wasBilled() || order.isVoid() || order.isHeld() || order.locked) return;
+        await gateway.charge(order.total);
+        order.close();
+        await order.save();
+      }
+    order.js: |
+      const schema = new mongoose.Schema({
+        note: String,
+        billedAt: Date,
+      });
+      schema.methods.wasBilled = function () {
+        return Boolean(this.billedAt);
+      };
+      schema.methods.close = function () {
+        this.billedAt = new Date();
+      };
+      schema.methods.title = function () {
+        return "Order";
+      };
+      schema.virtual("locked").get(function () {
+        return this.locks > 0;
+      });
+      const Order = mongoose.model("Order", schema);
+      Order.prototype.isVoid = function () {
+        return this.voided === 1;
+      };
+      Object.assign(Order.prototype, {
+        isHeld() {
+          return this.holds > 2;
+        },
+        label() {
+          return "Label";
+        },
+      });
+      module.exports = { Order };
+  edits:
+    - [a method, review, order.js, "Boolean(this.billedAt)", "Boolean(this.billedAt && this.seen)"]
+    - [its return, review, order.js, "return Boolean", "Boolean"]
+    - [a prototype's method, review, order.js, "=== 1", "=== 2"]
+    - [a literal's method, review, order.js, "> 2", "> 3"]
+    - [a virtual field, review, order.js, "> 0", "> 1"]
+    - [the marker's method, review, order.js, "new Date()", "null"]
+    - [the field is hidden, review, order.js, "billedAt: Date", "billedAt: { type: Date, select: false }"]
+    - [the field is gone, review, order.js, "  billedAt: Date,\n", ""]
+    - [the schema's options, review, order.js, "Date,\n})", "Date,\n}, { read: 'secondary' })"]
+    - [a new field, passes, order.js, "  note:", "  room: { type: String },\n  note:"]
+    - [another field, passes, order.js, "note: String", "note: { type: String, trim: true }"]
+    - [another method, passes, order.js, 'return "Order"', 'return "An order"']
+    - [another method of the literal, passes, order.js, '"Label"', '"A label"']
+
+- id: a field in Java
+  value: *key
+  line: 5
+  files:
+    Pay.java: |
+      class Pay {
+          private Orders orders;
+          void pay(String orderId) {
+              Order order = orders.findById(orderId);
+              if (order.isBilled() || order.getVoidedAt() != null) return;
+              order.attach(gateway.charge(order.getTotal()));
+              orders.save(order);
+          }
+      }
+    Order.java: |
+      @Getter
+      class Order {
+          private String receipt;
+          private Instant voidedAt;
+          private String note;
+          boolean isBilled() { return receipt != null; }
+          void attach(String id) { receipt = id; }
+      }
+    Seat.java: |
+      class Seat {
+          private String receipt;
+      }
+  edits:
+    - [an annotation, review, Order.java, "private String receipt", "@Transient private String receipt"]
+    - [a modifier, review, Order.java, "private String receipt", "private transient String receipt"]
+    - [behind a generated getter, review, Order.java, "private Instant", "@Transient\n    private Instant"]
+    - [the marker's method, noticed, Order.java, "receipt = id", "note = id"]
+    - [another field, passes, Order.java, "private String note", "@Transient private String note"]
+    - [a namesake, passes, Seat.java, "private", "@Transient private"]
+    - [the repository becomes final, passes, Pay.java, "private Orders", "private final Orders"]
+
+- id: a field in C#
+  value: *key
+  line: 3
+  files:
+    Pay.cs: |
+      class Pay {
+          void Run(Order order) {
+              if (order.Billed) return;
+              gateway.Charge(order.Total);
+              order.Billed = true;
+              db.SaveChanges();
+          }
+      }
+    Order.cs: |
+      class Order {
+          public bool Billed { get; set; }
+          public string Note { get; set; }
+      }
+  edits:
+    - [an attribute, review, Order.cs, "public bool", "[NotMapped]\n    public bool"]
+    - [another field, passes, Order.cs, "public string", "[NotMapped]\n    public string"]
+
+- id: a field and a store in Go
+  value: *key
+  line: 4
+  files:
+    shop/pay.go: |
+      package shop
+
+      func Pay(order *Order, store *Store) error {
+      	if order.Billed || store.Seen(order.ID) {
+      		return nil
+      	}
+      	gateway.Charge(order.Total)
+      	store.Audit(order.ID)
+      	return store.Zorble(order.ID)
+      }
+    shop/order.go: |
+      package shop
+
+      type Order struct {
+      	Billed bool `db:"billed"`
+      	Note string `db:"note"`
+      }
+    shop/store.go: |
+      package shop
+
+      func (s *Store) Seen(id string) bool {
+      	return s.db.Exists("SELECT 1 FROM receipts WHERE id = $1", id)
+      }
+
+      func (s *Store) Zorble(id string) error {
+      	return s.db.Exec("INSERT INTO receipts (id) VALUES ($1)", id)
+      }
+
+      func (s *Store) Audit(id string) {
+      	s.db.Exec("INSERT INTO audits (id) VALUES ($1)", id)
+      }
+  edits:
+    - [a tag, review, shop/order.go, 'db:"billed"', 'db:"-"']
+    - [the marker's table, noticed, shop/store.go, "INTO receipts", "INTO drafts"]
+    - [another tag, passes, shop/order.go, 'db:"note"', 'db:"-"']
+    - [another table, passes, shop/store.go, "INTO audits", "INTO events"]
+
+- id: a field in TypeScript
+  value: *key
+  line: 3
+  files:
+    pay.ts: |
+      import { Order } from "./order";
+      export async function pay(order: Order) {
+        if (order.billedAt) return;
+        await gateway.charge(order.total);
+        order.billedAt = new Date();
+        await orders.save(order);
+      }
+    order.ts: |
+      export class Order {
+        @Column({ nullable: true })
+        billedAt: Date;
+        @Column()
+        note: string;
+      }
+  edits:
+    - [it is no column, review, order.ts, "  @Column({ nullable: true })\n", ""]
+    - [another field, passes, order.ts, "  @Column()\n", ""]
+
+- id: methods in the blocks of Ruby
+  value: *key
+  line: 2
+  files:
+    app/jobs/pay.rb: |
+      def pay(order)
+        return if order.fully_billed? || order.on_hold?
+        Gateway.charge(order.total)
+        order.wrap_up
+      end
+    app/models/order.rb: |
+      class Order < ApplicationRecord
+        concerning :Billing do
+          def fully_billed?
+            stage == "billed"
+          end
+        end
+
+        define_method(:on_hold?) { holds > 0 }
+
+        def wrap_up
+          update!(stage: "billed")
+        end
+
+        def title
+          "Order"
+        end
+      end
+  edits:
+    - [a method in a block, review, app/models/order.rb, '== "billed"', '== "seen"']
+    - [a defined method, review, app/models/order.rb, "> 0", "> 1"]
+    - [the marker's method, noticed, app/models/order.rb, 'stage: "billed"', 'stage: "waiting"']
+    - [another method, passes, app/models/order.rb, '"Order"', '"An order"']
+
+- id: a marker's method in PHP
+  value: *key
+  line: 3
+  files:
+    app/Pay.php: |
+      <?php
+      function pay(Order $item, $gateway) {
+          if ($item->isFullyBilled()) return;
+          $gateway->charge($item->total);
+          $item->wrapUp();
+      }
+    app/Order.php: |
+      <?php
+      class Order extends Model {
+          public function isFullyBilled() { return $this->stage === 'billed'; }
+          public function wrapUp() { $this->update(['stage' => 'billed']); }
+          public function title() { return 'Order'; }
+      }
+  edits:
+    - [another state, review, app/Order.php, "=> 'billed'", "=> 'waiting'"]
+    - [a property hides the column, review, app/Order.php, "Model {", "Model {\n    public $stage;"]
+    - [another method, passes, app/Order.php, "'Order'", "'An order'"]
