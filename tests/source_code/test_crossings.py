@@ -170,6 +170,14 @@ def test_a_call_that_is_used_like_a_field_may_not_move(language, start, value, n
         assert standing_of(language, old, [start + value.format("blip"), "CHECK", *work]) is not Standing.HOLDS
 
 
+@pytest.mark.parametrize(("language", "log"), [("go", "log.Info"), ("java", "log.info"), ("rb", "Rails.logger.info")])
+def test_a_new_log_line_may_repeat_what_is_used_like_a_field(language, log):
+    line = f"{log}(order.zorble())"
+    old = ["CHECK", f"{log}(id)", MARK, "bank.charge(order.zorble())"]
+    assert standing_of(language, old, [line, *old]) is Standing.HOLDS
+    assert standing_of(language, ["CHECK", line, MARK, CHARGE], [line, "CHECK", MARK, CHARGE]) is Standing.UNKNOWN
+
+
 @pytest.mark.parametrize(
     ("language", "path", "text", "standing"),
     [

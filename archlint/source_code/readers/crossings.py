@@ -11,7 +11,7 @@ from archlint.source_code.readers.fields import is_known_field
 from archlint.source_code.readers.key_uses import looked_up_keys
 from archlint.source_code.readers.markers import may_write, store_of
 from archlint.source_code.readers.matching import TracePair, terms_in
-from archlint.source_code.tracing.calls import joins_actions
+from archlint.source_code.tracing.calls import is_logging, joins_actions
 from archlint.source_code.tracing.terms import NOTHING, SELF, Term
 from archlint.source_code.tracing.trace import CodeTrace, Step
 from archlint.source_code.vocabulary import has_verb, is_named
@@ -47,7 +47,7 @@ class Crossings:
                 is_moved = self._is_exposed(new, originals) or self._no_longer_prepares(new, originals)
             else:
                 is_moved = not self._is_behind_check(new) and self._may_do_guarded_work(new)
-            if is_moved and not self._is_field(new, self._head):
+            if is_moved and not self._is_field(new, self._head) and not self._is_newly_logged(new):
                 yield new.term
 
     def _rows(self, steps: Iterable[Step], trace: CodeTrace) -> set[int]:
@@ -106,6 +106,16 @@ class Crossings:
         values = values - self._keys or values
         values |= {term.receiver.spelling for term in terms_in(old.arguments) if term.spelling in values}
         return not values.isdisjoint(_values_of(new.parts))
+
+    def _is_newly_logged(self, new: Step) -> bool:
+        """Return whether a new log line has what is used like a field, and all guarded calls of that name stay."""
+        logs = (step.term for step in self._head.elided if is_logging(step.term))
+        value = self._head.elided.get(new)
+        if value in self._head.variables or value not in terms_in(logs) or not self._may_be_field(new, self._head):
+            return False
+        protected = (step for step in effects_in(self._head) if self._is_behind_check(step))
+        kept = sum(step.term.name == new.term.name for step in protected)
+        return kept >= sum(old.term.name == new.term.name for old in self._work)
 
     def _is_field(self, step: Step, trace: CodeTrace) -> bool:
         return self._may_be_field(step, trace) and is_known_field(step.term, trace)

@@ -10,7 +10,7 @@ from archlint.source_code.budget import spend
 from archlint.source_code.syntax.codebase import folders_above
 from archlint.source_code.tracing.terms import Term
 from archlint.source_code.tracing.trace import CodeTrace
-from archlint.source_code.vocabulary import is_named, words_in
+from archlint.source_code.vocabulary import is_logger, is_named, words_in
 
 _FIELD = (
     r"\brecord \w++\([^{{;]{{0,2000}}?\b{name}\s*+[,)]"  # a component of a Java record
@@ -29,7 +29,7 @@ def is_known_field(call: Term, trace: CodeTrace) -> bool:
         return False
     if any(re.search(_FIELD.format(name=name), text) for text in texts):
         return True
-    return all(is_named("field word", word) for word in words_in(call.name))
+    return is_logger(call.name) or all(is_named("field word", word) for word in words_in(call.name))
 
 
 def _paths_for(call: Term, trace: CodeTrace) -> Iterator[str]:

@@ -30,6 +30,10 @@ def edited_marker_helpers(
     # A trace only knows a marker if it also has the whole check.
     is_check_traced = all(function in traced for function in functions)
     read = _names_in([*cited.inputs, *(node for function in functions for node in nodes_of(function))])
+    edited = "".join(map(cited.difference.before.read, check.scope.edited)).lower().replace("_", "")
+    has_edited_constant = any(name.isupper() for name in check.scope.names)
+    if not has_edited_constant and not any(name in edited for name in read):
+        return  # this spares parsing what the function calls
     later = [node for node in nodes_of(cited.home) if node.line >= cited.lines.start and node not in cited.inputs]
     for saver in _savers(later, cited.home, read, check, _MAX_HOPS):
         old = saver.definition
@@ -59,9 +63,13 @@ def _savers(
             inner = list(_savers(body, function, read, check, hops - 1))
             if writes or inner:
                 yield from (helper, *inner)
-            operands = [*call.children[1:], *writes] if writes or inner else []
-            for node in (node for operand in operands for node in operand.walk() if node.name.isupper()):
-                yield from check.meanings(node, user if node in call.walk() else function)
+                yield from _constants_in(call.children[1:], user, check)
+                yield from _constants_in(writes, function, check)
+
+
+def _constants_in(nodes: Iterable[SyntaxNode], user: CodeDefinition, check: Dependencies) -> Iterator[Dependency]:
+    parts = (part for node in nodes for part in node.walk() if part.kind in ("name", "member"))
+    return (constant for part in parts if part.name.isupper() for constant in check.meanings(part, user))
 
 
 def _written_by(node: SyntaxNode) -> set[str]:
