@@ -110,7 +110,7 @@ class Crossings:
     def _is_newly_logged(self, new: Step) -> bool:
         """Return whether a new log line has what is used like a field, and all guarded calls of that name stay."""
         logs = (step.term for step in self._head.elided if is_logging(step.term))
-        value = self._head.elided.get(new)
+        value = self._head.elided.get(new, NOTHING)
         if value in self._head.variables or value not in terms_in(logs) or not self._may_be_field(new, self._head):
             return False
         protected = (step for step in effects_in(self._head) if self._is_behind_check(step))
