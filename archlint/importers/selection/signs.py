@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import re
+from functools import lru_cache
 
 from archlint.importers.selection.environments import PRODUCTION, names_environment, read_path
 from archlint.knowledge.parsing import rows_of
 from archlint.knowledge.words import word_set
 
+_REMEMBERED_FILES = 64
 _NAMES_PRODUCTION = "it names production as its environment"
 _COMMENT = re.compile(r"(?m)(?:^|[ \t])(?:#|//).*")
 _ASSIGNMENT = re.compile(
@@ -23,7 +25,8 @@ _STATE = re.compile(r"""\bbackend "\w++" *+\{[^{}]{0,1000}?\b(?:key|prefix) *+= 
 _CONSTRAINT = re.compile(r"\.labels\.([\w.-]++) *+== *+([\w-]++)")
 
 
-def environments_in(text: str) -> set[str]:
+@lru_cache(_REMEMBERED_FILES)
+def environments_in(text: str) -> frozenset[str]:
     """Return the standard environments that a file's variables, labels, namespaces, constraints and state name."""
     kinds = set()
     code = _COMMENT.sub("", text)
@@ -36,7 +39,7 @@ def environments_in(text: str) -> set[str]:
         # Staging and local builds also run with `NODE_ENV=production`.
         if label and label.is_certain and (is_selector or label.kind != PRODUCTION):
             kinds.add(label.kind)
-    return kinds
+    return frozenset(kinds)
 
 
 def declared_production(text: str) -> str | None:
@@ -44,6 +47,7 @@ def declared_production(text: str) -> str | None:
     return _NAMES_PRODUCTION if environments_in(text) == {PRODUCTION} else None
 
 
+@lru_cache(_REMEMBERED_FILES)
 def sign_of_production(path: str, text: str, *, is_reusable: bool = False) -> str | None:
     """Return the first sign that a file is for production, as a clause. Return None if it names another environment.
 

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
-from functools import cache
+from functools import cache, lru_cache
 
 from archlint.importers.sources.applications.application import LibraryUse
+from archlint.importers.sources.applications.code import Code
 from archlint.importers.sources.applications.formats.lookups import Lookup, by_key, common_value
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT
@@ -28,6 +29,7 @@ _LOADS_MORE = re.compile(r"Unmarshal|Decode\(|[mM]erge\w{0,9}\(|Object\.assign|v
 _LITERAL = re.compile("[:{]")
 """A sign of options, a function or an address that is written in the call itself."""
 _MAX_NAMES = 20
+_REMEMBERED_FILES = 64
 
 
 class FileConstants(Evaluator):
@@ -89,12 +91,22 @@ class FileConstants(Evaluator):
     def _config_files_with(self, name: str) -> list[Text]:
         """Return the source files that mention a name and are this file or are named like configuration."""
         code = self._use.application.code
-        texts = code.sources if code and len(self.names) < _MAX_NAMES else None
-        candidates = (text for text in texts or () if text is self._text or _SETTINGS_NAME.search(text.name))
-        return [text for text in candidates if name in text.text]
+        if code is None or len(self.names) >= _MAX_NAMES:
+            return []
+        return [text for text in _config_files_for(self._text, code) if name in text.text]
 
     def _evaluate_if_single(self, values: Sequence[SyntaxNode]) -> Evaluated:
         return self.of(values[0]) if len(values) == 1 else Evaluated()
+
+
+@lru_cache(_REMEMBERED_FILES)
+def _config_files_for(user: Text, code: Code) -> list[Text]:
+    return [text for text in code.sources or () if text is user or _SETTINGS_NAME.search(text.name)]
+
+
+@lru_cache(_REMEMBERED_FILES)
+def _loads_more(code: str) -> bool:
+    return _LOADS_MORE.search(code) is not None
 
 
 def _first_value(mention: Mention) -> SyntaxNode:
@@ -112,7 +124,8 @@ def _assigned_to_variable(text: Text, name: str) -> list[SyntaxNode]:
 
 def _assigned_to_key(use: LibraryUse, text: Text, name: str) -> Iterator[SyntaxNode]:
     """Yield each expression that sets the key or field `name` in a file."""
-    for field in re.finditer(rf"\b{re.escape(name)}{_GO_TAGS}", text.code):
+    has_tags = 'env:"' in text.code or 'envconfig:"' in text.code
+    for field in re.finditer(rf"\b{re.escape(name)}{_GO_TAGS}", text.code) if has_tags else ():
         # A Go field with the tags `env:"SIZE" default:"5"` becomes `env('SIZE', '5')`.
         default = _TAGGED_DEFAULT.search(field[0])
         yield parse_expression(f"env('{field[1]}', '{default[1] if default else UNKNOWN_TEXT}')")
@@ -122,7 +135,7 @@ def _assigned_to_key(use: LibraryUse, text: Text, name: str) -> Iterator[SyntaxN
         is_set = mention.form in (Form.ASSIGNED, Form.KEY) and not is_passed_on
         if is_set and _applies_to_environment(use, text, mention.start):
             # If the file loads more configuration, the value may only be a default.
-            yield EMPTY if _LOADS_MORE.search(text.code) else value
+            yield EMPTY if _loads_more(text.code) else value
 
 
 def _applies_to_environment(use: LibraryUse, text: Text, offset: int) -> bool:
