@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from archlint.citations.migrations import DROP
 from archlint.citations.source_files import CLOSING, OPENING, CodeFile
 from archlint.records import NamedTuple
 from archlint.source_code.vocabulary import is_named, plain, words_in
@@ -15,7 +16,6 @@ from archlint.source_code.vocabulary import is_named, plain, words_in
 _UNIQUE = re.compile(
     r"(?i)(?<!find)(?<!not)unique(?!\w{0,20}(?:violation|error|exception))|primary[ _]?key|@id\b|OneToOne"
 )
-_DROP = re.compile(r"(?i)(?:drop|remove|delete)[ _]*+(?:unique|index|constraint|key\b|primary)")
 _REDECLARATION = re.compile(r"AlterField|AlterUniqueTogether(?=\([^{\[]{0,200}?(?:set\(\)|None))")
 _OPTION = re.compile(r"""(?i)\w++["']?\s*+(?:=>|[:=])\s*+(true|false|nil|none)\b""")
 _LIST = re.compile(
@@ -69,13 +69,13 @@ def declarations_in(file: CodeFile) -> Iterator[PlacedConstraint]:
         names = re.findall(r"(?i)\b(?=\w{0,80}?unique)\w++", item)
         is_other_name = bool(names) and all(map(columns_in, names))
         is_in_model = placed.constraint.tables or placed.constraint.is_list or _OPTION.search(item)
-        if not is_other_name and not _DROP.search(item) and is_in_model:
+        if not is_other_name and not DROP.search(item) and is_in_model:
             yield placed
 
 
 def drops_in(file: CodeFile) -> Iterator[PlacedConstraint]:
     """Yield each statement that drops an index or a constraint, or that declares a field or its constraints anew."""
-    yield from (placed for placed, _ in _items_with(_DROP, file))
+    yield from (placed for placed, _ in _items_with(DROP, file))
     for placed, item in _items_with(_REDECLARATION, file):
         fields = columns_in(" ".join(_NAME.findall(item)[:1])) if "AlterField" in item else frozenset()
         yield placed._replace(constraint=placed.constraint._replace(words=fields, name=""))
@@ -115,7 +115,7 @@ def _constraint_in(item: str, tables: frozenset[str], file: CodeFile) -> UniqueC
     if tag := _INDEX_TAG.search(item):  # gorm puts all fields with one tag into one index
         fields = (code.split()[0] for code in file.lines if tag[0] in _INDEX_TAG.findall(code))
         return UniqueConstraint(tables, columns_in(" ".join(fields)), "", _condition_in(item), is_list=True)
-    if not _LIST.search(item) and not _DROP.search(item):
+    if not _LIST.search(item) and not DROP.search(item):
         return UniqueConstraint(tables, columns_in(item), "", "", is_list=False)
     head = _CONDITION.sub("", item)
     names = _NAME.findall(item)

@@ -14,7 +14,7 @@ from archlint.citations.touched import CodeVerdict, EditedCitation
 from archlint.knowledge.languages import is_source_code, language_of
 from archlint.manifest.citations import CitedValue
 
-_DROP = r"(?i)(?:drop|remove|delete)[ _]*(?:unique|index|constraint|key\b|primary)"
+DROP = re.compile(r"(?i)(?:drop|remove|delete)[ _]*+(?:unique|index|constraint|key\b|primary)")
 _CONSTRAINT = r"(?i)unique|index|constraint|primary"
 _NAME_IN_SQL = r"""(?i)\b(?:index|constraint|key)\s+(?:concurrently\s+)?(?:if not exists\s+)?["`\[]?(?!on\b)(\w+)"""
 _NAME_IN_CODE = r"""(?i)(?:\b(?:index_?|constraint_?|hasdatabase)?name|\bmap)["']?\s*(?:=>|[:=(])\s*["':]?(\w+)"""
@@ -34,11 +34,11 @@ def may_declare_constraints(path: str, before: Snapshot, after: Snapshot) -> boo
 
 def added_drops(path: str, before: Snapshot, after: Snapshot) -> Iterator[CodeSpan]:
     """Yield the statements that a change adds to a file, and that drop an index or a constraint."""
-    if not language_of(path).suffixes or not re.search(_DROP, after(path).text) or is_test(path):
+    if not language_of(path).suffixes or not DROP.search(after(path).text) or is_test(path):
         return
     file = after(path)
     for line, code in enumerate(file.lines):
-        span = extent_of(file, range(line, line + 1)) if re.search(_DROP, code) else None
+        span = extent_of(file, range(line, line + 1)) if DROP.search(code) else None
         if span and not any(before(path).find(span.signature)):
             yield span
 

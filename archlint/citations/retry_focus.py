@@ -103,10 +103,12 @@ def _may_edit_route(old: CodeFile, new: CodeFile, neighbours: FileNeighbours, af
         return True
     writes = neighbours.writes_near(new.path)
     names = {name for path in writes for name in entry_names(after(path), writing_names(after(path)))}
+    if edits_caller(old, new, names):
+        return True
+    if not may_retry(new.text):  # only a retry reaches a write through another file
+        return False
     between = (path for path in neighbours.used_by(new.path) if not writes.isdisjoint(neighbours.used_by(path)))
-    if may_retry(new.text):  # only a retry reaches a write through another file
-        names = names.union(*(entry_names(after(path), names) for path in between))
-    return edits_caller(old, new, names) or edits_caller(new, old, names)
+    return edits_caller(old, new, names.union(*(entry_names(after(path), names) for path in between)))
 
 
 def _code_of(file: CodeFile) -> list[tuple[int, str]]:

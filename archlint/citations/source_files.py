@@ -116,13 +116,14 @@ class CodeFile:
     def block(self, line: int) -> range:
         """Return the range from a line to the end of the block, arguments or decorated definition that it opens."""
         end = line + 1
+        indent = self.indent(line)
         follows_decorator = _is_decorator(self.signatures[line])
         for below in range(end, len(self.lines)):
             signature = self.signatures[below]
             if not signature:
                 continue
             # A brace on its own line, or the end of a long parameter list, needn't be indented.
-            is_inside = self.indent(below) > self.indent(line) or signature[0] in "{)"
+            is_inside = self.indent(below) > indent or signature[0] in "{)"
             if not is_inside:
                 if not follows_decorator:
                     break

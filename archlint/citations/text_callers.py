@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence, Set
 from functools import lru_cache
 from itertools import islice
 
@@ -26,32 +26,40 @@ _PREDICATE = re.compile(
 _MAX_PREDICATE_LINES = 15
 _MAX_USERS = 5
 _LAYOUT = re.compile(r"""[\s'",;()]""")
-_REMEMBERED_FILES = 256
+_REMEMBERED_FILES = 4096
+_REMEMBERED_DEFINITIONS = 65_536
 
 
-def writing_names(file: CodeFile) -> set[str]:
+@lru_cache(_REMEMBERED_FILES)
+def writing_names(file: CodeFile) -> frozenset[str]:
     """Return the names of a file's definitions that may pay or send an idempotency key."""
     writing = (code for code in _definitions_in(file) if has_payment_call(code) or has_sign("certain key", code))
-    return {name for code in writing for name in _declared_names(code, file)}
+    return frozenset(name for code in writing for name in _declared_names(code, file))
 
 
-def entry_names(file: CodeFile, targets: set[str]) -> set[str]:
+def entry_names(file: CodeFile, targets: Set[str]) -> set[str]:
     """Return the names by which other files may reach the targets through this one."""
-    names = targets.union(*(_declared_names(code, file) for code in _callers_in(file, targets)))
+    names = set(targets).union(*(_declared_names(code, file) for code in _callers_in(file, targets)))
     # Ruby has no imports that rename a function, and a model's name is everywhere. But it runs some methods by class.
-    is_run_by_class = any(name == "perform" or is_named("service object", name) for name in names)
-    return names | plain_words(import_name(file.path)) if file.language.name != "ruby" or is_run_by_class else names
+    if file.language.name != "ruby" or any(name == "perform" or is_named("service object", name) for name in names):
+        names |= plain_words(import_name(file.path))
+    return names
 
 
-def edits_caller(file: CodeFile, other: CodeFile, targets: set[str]) -> bool:
-    """Return whether `other` lacks a definition of `file` that may lead to the targets, or that such a one uses."""
+def edits_caller(old: CodeFile, new: CodeFile, targets: Set[str]) -> bool:
+    """Return whether an edit is in a definition that may lead to the targets, or that such a one uses."""
+    return _has_own_caller(old, new, targets) or _has_own_caller(new, old, targets)
+
+
+def _has_own_caller(file: CodeFile, other: CodeFile, targets: Set[str]) -> bool:
     callers = _callers_in(file, targets)
-    used = set().union(*map(plain_words, callers))
+    used = set().union(*map(_words_of, callers))
     helpers = (code for code in _definitions_in(file) if not used.isdisjoint(_declared_names(code, file)))
     return not set(_definitions_in(other)).issuperset((*callers, *helpers))
 
 
-def edited_definitions(file: CodeFile, other: CodeFile) -> list[str]:
+@lru_cache(_REMEMBERED_FILES)
+def edited_definitions(file: CodeFile, other: CodeFile) -> Sequence[str]:
     """Return the code of each definition that `file` has, and `other` doesn't have in any layout."""
     kept = {_LAYOUT.sub("", code) for code in _definitions_in(other)}
     return [code for code in _definitions_in(file) if _LAYOUT.sub("", code) not in kept]
@@ -84,15 +92,15 @@ def _names_of(definitions: Iterable[str], file: CodeFile) -> set[str]:
     return {name for code in definitions for name in _own_names(code, file)}
 
 
-def _own_names(code: str, file: CodeFile) -> set[str]:
+def _own_names(code: str, file: CodeFile) -> Set[str]:
     """Return the names in the head of a definition, without those of its calls and variables."""
     head = next((line for line in code.split("\n") if not line.lstrip().startswith(("@", "[", "#["))), "")
     return _declared_names(head, file) or plain_words(" ".join(head.split()[-1:]))
 
 
-def _callers_in(file: CodeFile, targets: set[str]) -> list[str]:
+def _callers_in(file: CodeFile, targets: Set[str]) -> list[str]:
     names = set(targets)
-    waiting = {code: plain_words(code) for code in _definitions_in(file)}
+    waiting = {code: _words_of(code) for code in _definitions_in(file)}
     callers: list[str] = []
     while found := [code for code, words in waiting.items() if not names.isdisjoint(words)]:
         callers += found
@@ -102,7 +110,13 @@ def _callers_in(file: CodeFile, targets: set[str]) -> list[str]:
     return callers
 
 
-def _declared_names(code: str, file: CodeFile) -> set[str]:
+@lru_cache(_REMEMBERED_DEFINITIONS)
+def _words_of(code: str) -> Set[str]:
+    return plain_words(code)
+
+
+@lru_cache(_REMEMBERED_DEFINITIONS)
+def _declared_names(code: str, file: CodeFile) -> Set[str]:
     """Return the names that other code may use for a definition."""
     other = _RUBY_NAME if file.language.name == "ruby" else _OTHER_NAME
     names = _FUNCTION.findall(code) or map("".join, other.findall(code))

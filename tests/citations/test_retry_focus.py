@@ -4,6 +4,7 @@ from functools import cache
 
 from archlint.citations.retry_focus import retry_focus
 from archlint.citations.source_files import CodeFile
+from tests.support.counting import counted_calls
 
 FILES = {
     "billing/service.py": "import stripe\n\ndef collect(fee):\n    stripe.Charge.create(amount=fee)\n",
@@ -45,3 +46,20 @@ def test_a_comment_that_names_a_provider_reads_no_more_files():
 
 def test_a_retry_setting_may_act_anywhere():
     assert focus_after("views.py", "return 1", "Task.max_retries = 3")[0] is None
+
+
+def calls_for_edits(count: int, package: str) -> int:
+    """Return the work for edits that reach no payment, in a large Go package that has one."""
+    helpers = "".join(f"func {package}@x{line}() {{\n\tuse({line})\n}}\n" for line in range(10))
+    loop = "func poll@() {\n\tfor {\n\t\tif err != nil {\n\t\t\twait(1)\n\t\t}\n\t}\n}\n"
+    texts = {f"{package}/f{index}.go": (helpers + loop).replace("@", str(index)) for index in range(300)}
+    texts[f"{package}/pay.go"] = "func pay() {\n\tparams.SetIdempotencyKey(key)\n}\n"
+    files = {path: CodeFile(path, text.encode()) for path, text in texts.items()}
+    edits = [(CodeFile(path, texts[path].replace("wait(1)", "wait(2)").encode()), files[path]) for path in list(files)]
+    with counted_calls() as work:
+        assert retry_focus(edits[:count], list(files), files.__getitem__) == set()
+    return work.calls
+
+
+def test_edits_in_one_package_share_the_reading_of_its_files():
+    assert calls_for_edits(5, "billing") < 2 * calls_for_edits(1, "orders")

@@ -242,11 +242,7 @@ class _Search:
 
     def _after(self, change: Step, changed: Term, values: list[PassedValue]) -> list[PassedValue]:
         """Return an object's values after an assignment to it, or a call of one of its setters."""
-        labels: tuple[str, ...] = ()
-        for owner in changed_objects(change):
-            if owner.identity == changed.identity:
-                break
-            labels = (owner.name, *labels) if owner.kind == "member" else labels
+        labels = _labels_by_object(change)[changed.identity]
         is_cleared = change.term.kind == "call" and change.term.name.lower() == "clear"
         if is_cleared or (change.term.kind == "pair" and change.term.label):
             replaced = labels if is_cleared else (*labels, change.term.label)
@@ -264,6 +260,8 @@ class _Search:
     def _nested(
         self, values: Iterable[PassedValue], labels: tuple[str, ...], condition: Condition = ALWAYS
     ) -> list[PassedValue]:
+        if not labels and condition == ALWAYS:
+            return list(values)
         both = self._trace.conditions.both
         return [
             PassedValue(
@@ -297,6 +295,17 @@ def merged_over(old: Sequence[PassedValue], new: Sequence[PassedValue], place: C
         return None
     terms = [term for source in sources for term in source.walk()]
     return EditOutcome(Standing.UNKNOWN, Happening.MERGED_OVER, place, [place, sources[0].place], terms)
+
+
+@trace_cache(4096)
+def _labels_by_object(change: Step) -> dict[object, tuple[str, ...]]:
+    """Return the members that lead from each object that a step changes to the place of that change."""
+    paths: dict[object, tuple[str, ...]] = {}
+    labels: tuple[str, ...] = ()
+    for owner in changed_objects(change):
+        paths.setdefault(owner.identity, labels)
+        labels = (owner.name, *labels) if owner.kind == "member" else labels
+    return paths
 
 
 def _passes_options(member: Term) -> bool:

@@ -10,6 +10,7 @@ from functools import cache, cached_property, lru_cache
 from archlint.records import NamedTuple
 from archlint.source_code.budget import spend
 from archlint.source_code.references.cited_code import ChangedReference, CitedCode, is_common, stem_of
+from archlint.source_code.retries.signs import classes_in
 from archlint.source_code.syntax.codebase import Codebase, NameUse
 from archlint.source_code.syntax.comments import blank_comments
 from archlint.source_code.syntax.modules import CodeDefinition, ParsedModule
@@ -265,10 +266,8 @@ class Dependencies:
         return paths
 
 
-@lru_cache(_REMEMBERED_FILES)
 def _classes_in(text: str) -> list[str]:
-    patterns = (rf"{keyword} (?:\w++::)*+([A-Z]\w*+)" for keyword in ("class", "module", "trait"))
-    return [name for pattern in patterns for name in re.findall(pattern, text)]
+    return [name for name in classes_in(text) if name[0].isupper()]
 
 
 def _nodes_of(definition: CodeDefinition) -> list[SyntaxNode]:

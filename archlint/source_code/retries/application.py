@@ -9,12 +9,11 @@ from functools import cache, cached_property
 from archlint.knowledge.grammars import grammar_of
 from archlint.knowledge.languages import language_of, may_configure_worker
 from archlint.records import NamedTuple
-from archlint.source_code.retries.signs import is_for_production, stem_of
+from archlint.source_code.retries.signs import classes_in, is_for_production, stem_of
 from archlint.source_code.syntax.codebase import Codebase, NameUse
 from archlint.source_code.syntax.modules import CodeDefinition, DeclaredClass, ParsedModule
 from archlint.source_code.vocabulary import is_named
 
-_DECLARATION = re.compile(r"(?:class|module|trait) (?:\w+::)*(\w+)")
 _COMMENT = re.compile(r"^[ \t]*[#;].*", re.MULTILINE)
 
 
@@ -94,7 +93,7 @@ class ApplicationCode(Codebase):
     def _paths_by_class(self) -> dict[str, list[str]]:
         paths: dict[str, list[str]] = {}
         for path, text in self._texts:
-            for name in set(_DECLARATION.findall(text)):
+            for name in classes_in(text):
                 paths.setdefault(name, []).append(path)
         return paths
 

@@ -103,9 +103,13 @@ class CallerSearch:
 
     def _may_be_enqueued(self, entry: CodeDefinition) -> bool:
         """Return whether the focus may enqueue a job, whose other places may have disabled its retries."""
-        methods = (method for job in retry_facts().jobs.values() for method in job.enqueues)
-        calls = [f"{entry.owner or entry.name}.{method}" for method in methods]
-        return any(call in self._code.read(path) for path in self._focus or () for call in calls)
+        return any(f"{entry.owner or entry.name}{call}" in text for call, text in self._enqueues_in_focus)
+
+    @cached_property
+    def _enqueues_in_focus(self) -> list[tuple[str, str]]:
+        """Return each call such as `.delay` with the text of each file of the focus that has it."""
+        calls = {f".{method}" for job in retry_facts().jobs.values() for method in job.enqueues}
+        return [(call, text) for text in map(self._code.read, self._focus or ()) for call in calls if call in text]
 
     @cached_property
     def _focus_names(self) -> set[str]:

@@ -31,7 +31,7 @@ class FileNeighbours:
         near = {path, *self.used_by(path)}
         # A route has at most three files, so only the retry itself is two files away.
         if may_retry(self._read(path)):
-            near.update(far for used in self.used_by(path) for far in self.used_by(used))
+            near.update(*map(self.used_by, self.used_by(path)))
         return set(filter(self._may_write, near))
 
     def writes_behind(self, path: str) -> set[str]:
@@ -45,11 +45,15 @@ class FileNeighbours:
 
     def routes_testing(self, names: set[str]) -> set[str]:
         """Return the files near a possible write that have one of these plain names in a test. It reads all files."""
-        routes = (path for path in self._paths_if_writing if self._may_write(path) or may_retry(self._read(path)))
-        return {path for path in routes if names & tested_words(self._read(path)) and self.writes_near(path)}
+        return {path for path, words in self._tested_on_routes if names & words and self.writes_near(path)}
 
     def having(self, word: str) -> Iterator[str]:
         return (path for path in self._paths_if_writing if word in self._read(path))
+
+    @cached_property
+    def _tested_on_routes(self) -> list[tuple[str, set[str]]]:
+        routes = (path for path in self._paths_if_writing if self._may_write(path) or may_retry(self._read(path)))
+        return [(path, tested_words(self._read(path))) for path in routes]
 
     @cached_property
     def _paths_if_writing(self) -> list[str]:

@@ -47,6 +47,7 @@ class Codebase:
         self.paths_for = cache(self._find_paths)
         self.paths_of = cache(self._find_imported_paths)
         self.imports = ImportResolver(read, self.module, self.paths_of)
+        self._listed = cache(self._find_listed)
         self._aliases_for = cache(self._find_aliases)
 
     def _parse(self, path: str) -> ParsedModule | None:
@@ -119,8 +120,15 @@ class Codebase:
         if "shared-folder" in module.grammar.traits:
             return [path for stem in stems for path in self._sources_in(stem, module)]
         suffixes = language_of(module.path).suffixes
-        files = (f"{stem}{index}.{suffix}" for stem in stems for index in _INDEX_FILES for suffix in suffixes)
-        return [file for file in files if file in self.list_folder(file.rpartition("/")[0])]
+        bases = (f"{stem}{index}" for stem in stems for index in _INDEX_FILES)
+        listings = ((base, listed) for base in bases if (listed := self._listed(base.rpartition("/")[0])))
+        return [file for base, listed in listings for suffix in suffixes if (file := f"{base}.{suffix}") in listed]
+
+    def _find_listed(self, folder: str) -> frozenset[str]:
+        """Return the paths in a folder. Most guessed folders don't exist, which their parents' listings show."""
+        parent, name = posixpath.split(folder)
+        exists = name in ("", ".", "..") or folder in self._listed(parent)
+        return frozenset(self.list_folder(folder) if exists else ())
 
     def _class_stems(self, module: ParsedModule, name: str) -> Iterator[str]:
         """Yield the paths without a suffix at which a class may be defined that needs no import, the nearest first."""

@@ -25,7 +25,7 @@ _DEFINE = re.compile(r"""define\(\s*["'](\w+)["']""")
 _MIXIN = re.compile(r"(?:include|extend|prepend|use)\s+([A-Z].*)")
 _HERITAGE = re.compile("super|base|heritage|interface_clause|^argument")
 _CLASS_NAME = re.compile(r"(?:::)?\b[A-Z](?:\w|::|\\)*")
-_REMEMBERED_FILES = 64
+_REMEMBERED_FILES = 1024
 _CHARACTERS_PER_STEP = 8
 _MAX_DEPTH = 50
 """A block or class that is nested deeper counts as one statement."""
