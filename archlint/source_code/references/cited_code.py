@@ -148,7 +148,9 @@ class CitedCode:
 
 
 def is_common(name: str) -> bool:
-    """Return whether many classes have a method of this name, such as `create`."""
+    """Return whether many classes have a method of this name, such as `create` or `equals`."""
+    if is_named("method of any object", name):
+        return True
     return len(words_in(name)) == 1 and any(has_verb(kind, name) for kind in _COMMON_VERBS)
 
 

@@ -203,6 +203,30 @@
     - [the base class, review, Order.java, "extends Document", "extends Draft"]
     - [another method, passes, Order.java, "return 1", "return 2"]
 
+- id: a method that each Java object has
+  value: *key
+  line: 3
+  files:
+    Payer.java: |
+      class Payer {
+        void pay(Order item) {
+          if (item.wrappedUp()) return;
+          item.setStage(Stage.PAID);
+          cards.charge(item);
+        }
+      }
+    Order.java: |
+      class Order {
+        Stage stage;
+        boolean wrappedUp() { return lastPhase().equals(stage) || stage.equals(Stage.VOID); }
+        Receipt receipt() { return null; }
+      }
+    Receipt.java: "class Receipt {\n  public boolean equals(Object other) { return true; }\n}\n"
+    Stage.java: "class Stage {\n  public boolean equals(Object other) { return this == other; }\n}\n"
+  edits:
+    - [in the tested class, review, Stage.java, "this == other", "false"]
+    - [in another class, passes, Receipt.java, "return true", "return this == other"]
+
 - id: a property in C#
   value: *key
   line: 3
