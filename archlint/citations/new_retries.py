@@ -94,9 +94,8 @@ def _is_added(option: JobOption, before: Snapshot, after: Snapshot) -> bool:
 
 
 def _at_stake_in(found: RetriedWrites) -> tuple[RetriedWrite, ...]:
-    return *_writes_in(found), *(
-        write for write in found.in_jobs if not all(option.is_known for option in write.options)
-    )
+    with_unknown_options = (write for write in found.in_jobs if not all(option.is_known for option in write.options))
+    return *_writes_in(found), *with_unknown_options
 
 
 def _has_edited_guard(located: LocatedWrite, names: Callable[[], set[str]], files: Snapshot) -> bool:

@@ -14,6 +14,7 @@ from archlint.knowledge.languages import is_source_code
 from archlint.source_code.retries.neighbours import FileNeighbours
 from archlint.source_code.retries.signs import (
     CELERY_CONF,
+    classes_in,
     has_retry_loop,
     has_sign,
     may_retry,
@@ -43,7 +44,6 @@ _OPTIONS = re.compile(r"(?i)opt(?:ion)?s")
 _JOB_PARENT = re.compile(
     r"ShouldQueue|ApplicationJob|ActiveJob::Base|Sidekiq::|WorkerHost|(?:Task|GenericActor)\):|\btrait |included do"
 )
-_CLASS = re.compile(r"\b(?:class|module|trait) (?:\w++::){0,9}(\w++)")
 _INHERITS = r"(?:\b(?:extends|use|include|prepend) | < |\bbase ?= ?|\bclass \w++\()[\w:., ]{0,200}"
 _JOB_METHOD = re.compile(r"\b(?:def|function|async) (?:perform|handle|run|process)\b")
 
@@ -77,7 +77,7 @@ def _heirs_near_writes(
     heirs: set[str] = set()
     parents = [new]
     for parent in parents:
-        for name in set(_CLASS.findall(parent.text)):
+        for name in classes_in(parent.text):
             inherits = re.compile(rf"{_INHERITS}\b{name}\b")
             for file in map(after, filter(is_source_code, paths)):
                 if file.path not in heirs and name in file.text and inherits.search(file.text):
