@@ -57,13 +57,13 @@ test-real: $(VENV)/.browser ## run CI's tests that need a database, promtool, Ch
 test-beside: $(LINT_ONCE) test-real
 
 # Tracing makes tests 2.6 times slower, so this is a separate nightly job, and it runs only the tiers `test` and `ci`.
-# Analysis and checks decide verdicts, so at most one line or branch in twenty may be untested. The engine may have one
-# in ten, because some of its tests run in child processes, which aren't traced.
+# Analysis and checks decide verdicts, so at most one line or branch in twenty may be untested. The engine and the gate may
+# have one in ten, because some of their tests run in child processes, which aren't traced.
 test-coverage: $(VENV)/.dev ## run the quick and long tests, and enforce minimum line and branch coverage
 	$(PYTEST) --tier test --tier ci $(NOT_REAL) --cov --cov-report=
 	$(BIN)/coverage report --include "archlint/analysis/*" --fail-under 95
 	$(BIN)/coverage report --include "checks/*" --fail-under 95
-	$(BIN)/coverage report --include "archlint/engine/*" --fail-under 90
+	$(BIN)/coverage report --include "archlint/engine/*,archlint/gate/*" --fail-under 90
 
 test-all: $(VENV)/.all $(LINT_ONCE) ## lint, then run every test case in every tier; SHARD=2/4 runs a quarter
 	$(PYTEST) --tier test --tier ci --tier all -rsfE $(DURATIONS)

@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Literal
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Element
 
 UNSPECIFIED = "?"

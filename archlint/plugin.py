@@ -24,11 +24,11 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any, TypeVar, get_args
 
 from archlint.analysis.values import Known, Unknown
-from archlint.extension import Extension
+from archlint.system.extension import Extension
 from archlint.fix import Fix, Remedy, edit, either, implied_edit, quoted_edit
 from archlint.manifest.absent import NotApplicable
 from archlint.manifest.units import Dimension, UnitError, format_quantity, parse_quantity
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 from archlint.system.elements import (
     NONE,
     Broker,
@@ -58,7 +58,7 @@ from archlint.system.elements import (
     stated,
 )
 from archlint.system.suppressions import Ignore, Waiver
-from archlint.traits import LimitKind, OpenField, Trait
+from archlint.system.traits import LimitKind, OpenField, Trait
 from archlint.version import PLUGIN_API as API_VERSION
 
 if TYPE_CHECKING:

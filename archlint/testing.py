@@ -49,8 +49,8 @@ import yaml
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS, ManifestError
 from archlint.engine.findings.results import Report, ReportedFinding
-from archlint.engine.gate.comparison import compare
-from archlint.engine.gate.context import GateContext
+from archlint.gate.comparison import compare
+from archlint.gate.context import GateContext
 from archlint.engine.registration import load_registry
 from archlint.engine.registry.documentation import SECTIONS, page_of
 from archlint.engine.registry.registry import Registry
@@ -60,8 +60,8 @@ from archlint.files.discovery import Source
 from archlint.files.overlay import File, Folder, Node, Overlay
 from archlint.files.tree import DISK, Tree
 from archlint.plugin import Check
-from archlint.records import dataclass, field, replace
-from archlint.speedups.yaml_import import LOADER
+from archlint.common.records import dataclass, field, replace
+from archlint.common.speedups.yaml_import import LOADER
 
 TODAY = datetime.date(2026, 11, 15)
 """The date of every fixture that states none."""

@@ -15,7 +15,7 @@ import yaml
 from archlint.cli.main import main
 from archlint.manifest.units import parse_rate
 from archlint.plugin import show
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from lab.servers import LabError
 from lab.verdicts import Range, Verdict, of_caution, of_figure, of_share, of_warning
 

@@ -9,7 +9,7 @@ import socket
 from collections.abc import Iterator
 from typing import Any, BinaryIO
 
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from lab.servers import HOST, LabError
 
 POLL_TIMEOUT = 5.0

@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from lab.servers import HOST, BusyError, Servers
 
 Action = Callable[[], object]

@@ -21,7 +21,7 @@ from importlib import metadata
 from pathlib import Path
 from urllib.parse import parse_qs
 
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 ROOT = Path(__file__).resolve().parent.parent
 NODE_MODULES = Path(os.environ.get("NODE_PATH", ROOT / "build" / "lab" / "node_modules"))

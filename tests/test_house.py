@@ -144,7 +144,7 @@ def files_with_tests(package: str) -> list[Path]:
     return [file.relative_to("tests") for file in files if file.parent != folder / "properties"]
 
 
-@pytest.mark.parametrize("package", ["analysis", "checks", "cli", "engine", "importers", "queries", "report"])
+@pytest.mark.parametrize("package", ["analysis", "checks", "cli", "engine", "gate", "importers", "queries", "report"])
 def test_the_folders_of_tests_mirror_the_source(package: str) -> None:
     folders = {file.parent for file in files_with_tests(package)}
     assert folders
@@ -207,7 +207,7 @@ def test_no_class_of_the_gate_shares_its_name() -> None:
     in_gate = {
         name: files
         for name, files in files_by_name.items()
-        if any(file.is_relative_to("archlint/engine/gate") for file in files)
+        if any(file.is_relative_to("archlint/gate") for file in files)
     }
     assert in_gate
     assert {name: files for name, files in in_gate.items() if len(files) > 1} == {}

@@ -25,7 +25,7 @@ import pytest
 
 import archlint
 from archlint.engine.running.time_limit import TimedOut
-from archlint.speedups.process import without_garbage_collection
+from archlint.common.speedups.process import without_garbage_collection
 from tests.support.time_limits import run_with_time_limit
 from tests.support.trees import children
 

@@ -16,7 +16,7 @@ import pytest
 from archlint.checks.index import MODULES
 from archlint.cli.main import group
 from archlint.engine.registration import registry_of
-from archlint.name_words import words_of_name
+from archlint.common.name_words import words_of_name
 from archlint.report.findings.code_notes import _CHANGE_TEMPLATES
 
 pytestmark = pytest.mark.tier("lint")
@@ -54,7 +54,7 @@ RETIRED_IN_CODE = {
     r"(un)?stated": "set, declared",
 }
 RETIRED_IN_NAMES = re.compile(r"walls?|(un)?judge[sd]?|promise[sd]?|figures?|slots|tries|refuse[sd]?|older|newer")
-WITHOUT_RELEASED_NAMES = ("queries", "report", "engine/gate")
+WITHOUT_RELEASED_NAMES = ("queries", "report", "gate")
 
 SOURCES = sorted(path for folder in ("archlint", "checks", "tools") for path in (ROOT / folder).rglob("*.py"))
 # Its patterns recognise reports written by earlier releases.
@@ -202,7 +202,7 @@ JARGON = re.compile(
     re.IGNORECASE,
 )
 GATE_SOURCES = [
-    *(ROOT / "archlint/engine/gate").rglob("*.py"),
+    *(ROOT / "archlint/gate").rglob("*.py"),
     *(ROOT / "checks/changes").rglob("*.py"),
     *(
         ROOT / "archlint/report/findings" / f"{name}.py"

@@ -9,7 +9,7 @@ from typing import Any
 
 from archlint.analysis.memo import once
 from archlint.manifest.field_paths import key_route
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Component, Element, Item, Path, System, stated
 
 REHEARSALS = ("chaos", "game_day")

@@ -23,7 +23,7 @@ from archlint.analysis.protections.single_points import MESSAGES_EXPIRE, QUEUE_D
 from archlint.analysis.requests.units import request_makes
 from archlint.analysis.values import Known
 from archlint.manifest.units import format_duration
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Component, Consume, Topic
 
 

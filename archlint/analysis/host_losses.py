@@ -21,7 +21,7 @@ from archlint.analysis.usage.survivors import (
     on_fullest_hosts,
 )
 from archlint.analysis.values import Known
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Component, Job
 
 

@@ -11,7 +11,7 @@ from archlint.analysis.replication.recovery import MANUAL_REPAIR
 from archlint.analysis.replication.redundancy import redundancy
 from archlint.analysis.technology import known_technology
 from archlint.analysis.values import Known
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import NONE, Broker, Component, Consume, Element, Publish, Topic, stated
 
 if TYPE_CHECKING:

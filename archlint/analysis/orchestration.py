@@ -13,7 +13,7 @@ from archlint.analysis.memo import once
 from archlint.analysis.technology import managed_runner, running, runs
 from archlint.analysis.values import Known, Unknown
 from archlint.knowledge.parsing import rows_of
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Call, Component, Consume, Job, Network, Publish, Service, present, stated
 
 if TYPE_CHECKING:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.usage.drain import Drain, drain
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Consume
 
 

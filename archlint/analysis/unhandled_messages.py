@@ -30,7 +30,7 @@ from archlint.analysis.timing.library_defaults import job_retries, retry_schedul
 from archlint.analysis.timing.retries import time_of_deliveries
 from archlint.analysis.usage.consumers import consumer_usage
 from archlint.analysis.values import Known
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import NONE, Component, Consume, Topic
 
 if TYPE_CHECKING:

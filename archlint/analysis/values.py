@@ -8,7 +8,7 @@ from math import fsum
 from typing import Any, Generic, Literal, TypeAlias, TypeVar, overload
 
 from archlint.manifest.absent import AbsentOperand, NotApplicable
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 T = TypeVar("T")
 A = TypeVar("A")

@@ -31,7 +31,7 @@ from archlint.engine import exit_codes
 from archlint.files.discovery import repository_root
 from archlint.files.errors import UsageError
 from archlint.files.shell import shell_words
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report

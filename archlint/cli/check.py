@@ -42,9 +42,9 @@ from archlint.files.errors import NoManifestError, UsageError
 from archlint.files.hook import is_hook, is_push
 from archlint.files.tree import DISK
 from archlint.manifest.field_paths import route_below
-from archlint.notes import SETUP, Note
-from archlint.phrases import counted
-from archlint.records import replace
+from archlint.common.notes import SETUP, Note
+from archlint.common.phrases import counted
+from archlint.common.records import replace
 from archlint.report import FORMATS, TEXT_FORMATS, RenderOptions, render
 from archlint.report.style import visible
 
@@ -293,7 +293,7 @@ def run_check(
             settings = RunSettings(context)
             request = replace(request, revision=settings.revision, configurations=settings.configurations)
     if new_since is not None and (request.technologies or settings.configurations.of_run().paths("technologies")):
-        from archlint.engine.gate.configuration.base_settings import with_base_technologies
+        from archlint.gate.configuration.base_settings import with_base_technologies
 
         request = context.with_resource(with_base_technologies(request))
     request = complete(request, source, further, objective)
@@ -383,7 +383,7 @@ def _pass_unrelated_change(request: Request) -> Report | None:
     """Return a passing report if the change touches none of the gate's inputs, or None."""
     if request.revision is None:
         return None
-    from archlint.engine.gate.unrelated_change import report_of_unrelated_change
+    from archlint.gate.unrelated_change import report_of_unrelated_change
 
     return report_of_unrelated_change(request)
 

@@ -21,7 +21,7 @@ from urllib.parse import quote
 from urllib.request import HTTPRedirectHandler, Request, build_opener
 
 from archlint.files.ci import open_merge_requests
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.report.comment_heading import HEADING_START, QUIET_HEADINGS
 
 NO_REPORT = (

@@ -18,8 +18,8 @@ from archlint.engine import exit_codes
 from archlint.files.discovery import is_manifest
 from archlint.files.errors import NoManifestError, UsageError
 from archlint.files.shell import shell_words
-from archlint.phrases import listed
-from archlint.records import replace
+from archlint.common.phrases import listed
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.findings.other_systems import AcceptedRisk

@@ -20,8 +20,8 @@ from archlint.files.git import HEAD, Repository
 from archlint.files.hook import PASS_BASE, base_of_gate, has_tracked_changes, is_trusted_change, may_have_no_commits
 from archlint.files.paths import relative_path
 from archlint.files.revision import only_repository_around
-from archlint.notes import SETUP, Note
-from archlint.records import replace
+from archlint.common.notes import SETUP, Note
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.request import Request
@@ -127,7 +127,7 @@ def _with_defaults(request: Request, source: str | None, further: tuple[str, ...
     """Return the request with the files that the gate reads, and the settings that a fork can't change."""
     request = replace(request, default_fail_on=_FAIL_ON)
     if not request.allow_new_ignores:
-        from archlint.engine.gate.configuration.base_settings import with_base_settings
+        from archlint.gate.configuration.base_settings import with_base_settings
 
         context = click.get_current_context()
         notes = (_NO_NEW_IGNORES, *request.setup_notes)

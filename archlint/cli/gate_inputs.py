@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING
 from archlint.cli.sources import objective_for, with_environment, with_sources
 from archlint.files.discovery import STANDARD_INPUT
 from archlint.files.paths import relative_path
-from archlint.notes import SETUP, Note
-from archlint.records import replace
+from archlint.common.notes import SETUP, Note
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.request import Request
@@ -79,12 +79,12 @@ def _folders(request: Request) -> list[str]:
 def _base_manifests(request: Request, *, in_run: bool) -> Sequence[Source]:
     """Return the team's manifests in the base commit: all, or with `in_run` those in the run's paths."""
     from archlint.engine.teams.paths import exclusions, other_paths
-    from archlint.files.old_manifests import old_manifests
+    from archlint.files.base_manifests import base_manifests
 
     assert request.revision is not None
     # The copies of other teams' manifests don't count. Which those are, the change must not decide.
     copies = exclusions(other_paths(replace(request, may_choose_inputs=False), ()), request)
-    return old_manifests(request.revision, request.places, (*copies, *request.exclude), (), in_run)
+    return base_manifests(request.revision, request.places, (*copies, *request.exclude), (), in_run)
 
 
 def _manifests_above(places: Sequence[str], manifests: Sequence[Source]) -> list[Source]:
@@ -137,7 +137,7 @@ def _beside_manifests(
     request: Request, further: tuple[str, ...], objective: str, base: Sequence[Source], head: Sequence[Source]
 ) -> Request:
     """Return the request for the deployment files, with the SLOs and tiers of the manifests above them."""
-    from archlint.engine.gate.inputs.goals import goals_of
+    from archlint.gate.inputs.goals import goals_of
 
     # `--set` and `--scale-load` name the manifests' values.
     request = _of_files(replace(request, allow_empty=True, overrides=(), scale_load=None), further, objective)
@@ -150,7 +150,7 @@ def _noting_other_folders(request: Request) -> Request:
     """Return the request with a note on the changed files that its paths leave out."""
     from archlint.engine.findings.scope import includes_folder
     from archlint.files.discovery import shown_path
-    from archlint.phrases import first_few, listed_names
+    from archlint.common.phrases import first_few, listed_names
 
     assert request.revision is not None
     changed = request.revision.changed if request.paths and not request.workspace else ()

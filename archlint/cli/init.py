@@ -22,7 +22,7 @@ from archlint.engine import exit_codes
 from archlint.files.errors import UsageError
 from archlint.files.paths import relative_path
 from archlint.files.shell import shell_words
-from archlint.phrases import first_few
+from archlint.common.phrases import first_few
 from archlint.report.style import visible
 
 if TYPE_CHECKING:
@@ -88,7 +88,7 @@ def _live_manifest_text(folder: str, sources: tuple[str, ...], name: str | None,
     from archlint.importers import DEPLOYED
     from archlint.importers.drafting.flows import SYSTEM_OBJECTIVE
     from archlint.importers.importing import AUTO, SourceRequest, import_sources
-    from archlint.records import replace
+    from archlint.common.records import replace
 
     choice = replace(chosen_for([folder]), manifest_folder=os.path.realpath(folder))
     from_value = _from_value(folder, sources)

@@ -18,7 +18,7 @@ from archlint.cli.output import discard, is_closed_pipe, to_stderr
 from archlint.engine import exit_codes
 from archlint.files.errors import UsageError
 from archlint.report.style import visible
-from archlint.speedups.process import exit_at_once, without_garbage_collection
+from archlint.common.speedups.process import exit_at_once, without_garbage_collection
 from archlint.version import VERSION
 
 COMMANDS: dict[str, tuple[str, str]] = {
@@ -79,7 +79,7 @@ class LazyGroup(click.Group):
 
 def _suggestion(name: str) -> str:
     """Return the end of the message for an unknown command: the closest command, or the list of all."""
-    from archlint.phrases import did_you_mean
+    from archlint.common.phrases import did_you_mean
 
     return did_you_mean(name, COMMANDS) or f"; expected one of {', '.join(COMMANDS)}"
 

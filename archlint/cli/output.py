@@ -14,7 +14,7 @@ import click
 
 from archlint.files.boundary import reject_link_out, repository_of
 from archlint.files.errors import UsageError
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.report import RenderOptions
 from archlint.report.style import encode_text, visible, visible_in_json, visible_in_log, without_line_commands
 

@@ -10,7 +10,7 @@ from typing import Any, TypeVar
 import click
 
 from archlint.files.errors import UsageError
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.report import FORMATS
 
 COLOR_CHOICES = ("auto", "always", "never")

@@ -30,7 +30,7 @@ from archlint.engine import exit_codes
 from archlint.engine.configuration.keys import FAIL_LEVELS
 from archlint.files.boundary import reject_link_out
 from archlint.files.errors import NoManifestError, UsageError
-from archlint.records import replace
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Fault, Report

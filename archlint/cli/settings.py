@@ -17,7 +17,7 @@ from archlint.files.discovery import shown_path
 from archlint.files.errors import UsageError
 from archlint.files.hook import is_hook
 from archlint.files.tree import DISK, Tree
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report
@@ -272,7 +272,7 @@ def configurations_for(
     isolated = bool(options.get("isolated"))
     if revision is None:
         return Configurations(config_file, isolated, places)
-    from archlint.engine.gate.snapshots.configurations import ChangeConfigurations
+    from archlint.gate.snapshots.configurations import ChangeConfigurations
 
     return ChangeConfigurations(config_file, isolated, places, revision, options.get("rules") or ())
 

@@ -15,7 +15,7 @@ from archlint.engine import exit_codes
 from archlint.files.errors import NoManifestError, UsageError
 from archlint.files.paths import with_slashes
 from archlint.files.tree import DISK, Tree
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.report.style import visible
 
 if TYPE_CHECKING:

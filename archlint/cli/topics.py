@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 
 from archlint.files.errors import UsageError
 from archlint.files.shell import shell_words
-from archlint.phrases import closest_name
-from archlint.records import replace
+from archlint.common.phrases import closest_name
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.registry.registry import Registry

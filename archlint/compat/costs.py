@@ -9,7 +9,7 @@ from archlint.analysis.costs.charges import Charge, Unpriced
 from archlint.analysis.costs.machines import instance_charges, machine_price
 from archlint.analysis.costs.tariff import Tariff, source_of, tariff_of
 from archlint.analysis.load.rates.offered_load import Load
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Component, stated
 
 if TYPE_CHECKING:

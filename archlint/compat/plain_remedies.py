@@ -16,7 +16,7 @@ from collections.abc import Iterator
 
 from archlint.fix import Alternative, FieldEdit, Fix
 from archlint.plugin import Caller, Clear, Consume, Element, Finding, Service, quantity, stated
-from archlint.records import replace
+from archlint.common.records import replace
 
 _NUMBER = r"\d+(?:,\d{3})*(?:\.\d+)?[A-Za-z%]*(?:/s)?"
 _ALTERNATIVE = re.compile(r"(?<=\.) Or |(?<!\.), or ")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from archlint import phrases
+from archlint.common import phrases
 from archlint.analysis.availability.cuts import SinglePoint
 from archlint.checks.laws.failures.single_points.phrases import NAMED, name_hits
 

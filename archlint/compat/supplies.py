@@ -21,7 +21,7 @@ from archlint.analysis.usage.model import Growth, Usage
 from archlint.analysis.usage.resources import after_loss, at_multiple, is_short, usages
 from archlint.analysis.usage.survivors import LARGEST_ZONE, ZonesDown, survivors
 from archlint.analysis.values import Derived, combine
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Component, Consume, Element
 
 

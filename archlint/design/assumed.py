@@ -8,7 +8,7 @@ from typing import Any
 from archlint.manifest.origins import ESTIMATED, ORIGINS, place_of_origin
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import value_at
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 
 class Assumed(NamedTuple):

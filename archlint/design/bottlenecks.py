@@ -11,7 +11,7 @@ from archlint.queries.bottlenecks import RESOURCES
 from archlint.queries.bottlenecks.all_limits import all_limits
 from archlint.queries.bottlenecks.capacity_limit import LimitBuilder
 from archlint.queries.bottlenecks.sweep import Sweep
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 MULTIPLES = (10.0, 1e4)
 """The multiples of the peak up to which a bottleneck is searched, in turn. The smallest machine may be nearly idle."""

@@ -10,8 +10,8 @@ from archlint.design.clouds import CLOUDS, MEMORYDB, RDS_CLUSTER, Broker, Store
 from archlint.design.requirements import Requirements
 from archlint.design.workload import Workload
 from archlint.knowledge.planning.places import region_of, zones_in
-from archlint.phrases import counted
-from archlint.records import dataclass
+from archlint.common.phrases import counted
+from archlint.common.records import dataclass
 
 MAX_FUNCTIONS_RATE = 300.0
 """Requests a second up to which functions are tried."""

@@ -6,7 +6,7 @@ import math
 from collections.abc import Collection, Mapping
 from typing import Literal
 
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 ANY_REGIONS = 99
 

@@ -18,7 +18,7 @@ from archlint.engine.running.subsumption import without_subsumed
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import ABSENT, TreeCopy, value_at
 from archlint.plugin import INFO, Cache, Check, Datastore, Element, Topic
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import given
 
 KEY_CHECKS = ("LAW080", "LIM001", "LIM002", "LIM003", "LIM004", "LIM005", "LIM160", "LIM170")

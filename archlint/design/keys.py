@@ -14,8 +14,8 @@ from archlint.manifest.readings import quantity
 from archlint.manifest.text import typos
 from archlint.manifest.text.problems import Path, Problem
 from archlint.manifest.units import Dimension, Worst, example, parse_quantity, pattern
-from archlint.phrases import closest_name, did_you_mean
-from archlint.records import dataclass
+from archlint.common.phrases import closest_name, did_you_mean
+from archlint.common.records import dataclass
 
 Kind = Dimension | Literal["word", "words", "flag", "externals"]
 

@@ -12,7 +12,7 @@ from functools import lru_cache
 
 from archlint.analysis.formulas.queueing import MMc
 from archlint.knowledge.planning.latency import Latency
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 MAX_QUERIES = 500
 """The most calls in sequence whose latency can be computed: above it, the terms are too small for a float."""

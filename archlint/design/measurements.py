@@ -7,7 +7,7 @@ from typing import Literal
 
 from archlint.design.offers import Offers
 from archlint.design.quantities import written
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,7 +9,7 @@ from archlint.design.quantities import exact, rounded_duration, written
 from archlint.design.scoring import Miss, misses_from_analysis, misses_without_analysis
 from archlint.design.search import ScoredPlan, Search
 from archlint.design.workload import objective_of
-from archlint.time_units import YEAR
+from archlint.common.time_units import YEAR
 
 MAX_MISS_RATIO = 1.5
 """A multiple of the allowed downtime or latency. Published failure rates and latencies differ by more than this."""

@@ -29,8 +29,8 @@ from archlint.design.storage import (
 from archlint.design.workload import Workload
 from archlint.knowledge.planning.latency import Latency
 from archlint.knowledge.planning.regions import factor_of
-from archlint.records import dataclass, replace
-from archlint.time_units import MONTH
+from archlint.common.records import dataclass, replace
+from archlint.common.time_units import MONTH
 
 QUERIES_STAFF, REGION_STAFF, CACHE_STAFF, HOMES_STAFF = 0.5, 0.1, 0.1, 0.2
 """The engineers that each of these takes.

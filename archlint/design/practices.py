@@ -16,9 +16,9 @@ from archlint.design.workload import objective_of
 from archlint.manifest.field_paths import FieldPathError, format_route, parse_route, resolve_all
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import TreeCopy, value_at
-from archlint.phrases import listed, listed_names
+from archlint.common.phrases import listed, listed_names
 from archlint.queries.obligations.guarantees import guarantees
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,9 +12,9 @@ from archlint.design.reasons import parts_of
 from archlint.design.requirements import Requirements
 from archlint.design.scoring import misses_without_analysis
 from archlint.design.workload import GROWTH_MONTHS, KNOWN_DOMAINS, Assumption, Workload, objective_of, workload_of
-from archlint.phrases import counted
-from archlint.records import dataclass, replace
-from archlint.time_units import MONTH
+from archlint.common.phrases import counted
+from archlint.common.records import dataclass, replace
+from archlint.common.time_units import MONTH
 
 
 @dataclass(frozen=True, slots=True)

@@ -22,8 +22,8 @@ from archlint.design.storage import (
     provisioned_units,
 )
 from archlint.design.workload import COMPRESSION, Workload
-from archlint.phrases import counted, listed_names
-from archlint.records import dataclass
+from archlint.common.phrases import counted, listed_names
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,7 +14,7 @@ from archlint.knowledge.planning.regions import provider_at
 from archlint.manifest.text import typos
 from archlint.manifest.text.problems import Problem
 from archlint.manifest.text.reader import Document, read
-from archlint.records import dataclass, field, replace
+from archlint.common.records import dataclass, field, replace
 
 
 @dataclass(frozen=True, slots=True)

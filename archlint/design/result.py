@@ -45,7 +45,7 @@ from archlint.manifest.field_paths import format_route, split_route
 from archlint.plugin import ERROR, WARNING, Trait
 from archlint.queries.cost_change import Bill, bill_of
 from archlint.queries.slo import objectives
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,7 +12,7 @@ from archlint.design.quantities import exact, written
 from archlint.design.requirements import Requirements
 from archlint.design.workload import Workload
 from archlint.knowledge.planning.places import region_of
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 
 
 def primitives_of(plan: Plan) -> list[str]:

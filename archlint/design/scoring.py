@@ -31,9 +31,9 @@ from archlint.design.sizing import MAX_BUSY
 from archlint.design.workload import STRONG_DOMAINS, objective_of
 from archlint.design.writing import manifest_text
 from archlint.manifest.loading import load
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.workspace import link
-from archlint.time_units import YEAR
+from archlint.common.time_units import YEAR
 
 ONE_ZONE_SLA, FUNCTIONS_SLA = 0.999, 0.9995
 """The highest availability that a provider's SLA gives for anything in one zone, and for functions."""

@@ -22,7 +22,7 @@ from archlint.design.scoring import (
     weight_of,
 )
 from archlint.design.workload import workload_of
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

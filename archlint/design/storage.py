@@ -27,8 +27,8 @@ from archlint.design.sizing import (
 from archlint.design.workload import COMPRESSION, Workload
 from archlint.knowledge.planning.latency import Latency
 from archlint.knowledge.planning.rates import STATEMENTS, is_burstable, led_rates
-from archlint.records import replace
-from archlint.time_units import DAY, MONTH
+from archlint.common.records import replace
+from archlint.common.time_units import DAY, MONTH
 
 OPERATOR_COST = 12_000.0
 """USD a month of one person who operates systems: Distributed systems framework, 2025."""

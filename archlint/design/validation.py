@@ -31,10 +31,10 @@ from archlint.design.sizing import count_after_loss
 from archlint.design.storage import has_disks
 from archlint.design.workload import KNOWN_DOMAINS, objective_of
 from archlint.engine.findings.results import Report
-from archlint.phrases import counted, listed_names
+from archlint.common.phrases import counted, listed_names
 from archlint.plugin import ERROR
 from archlint.queries.obligations.guarantees import guarantees
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import given
 
 Outcome = Literal["met", "open", "missed"]

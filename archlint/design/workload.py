@@ -8,8 +8,8 @@ from archlint.design.measurements import MEASUREMENTS
 from archlint.design.offers import Offers
 from archlint.design.quantities import amount
 from archlint.design.requirements import Requirements
-from archlint.name_words import words_of_name
-from archlint.records import dataclass, replace
+from archlint.common.name_words import words_of_name
+from archlint.common.records import dataclass, replace
 
 
 def _words(text: str) -> frozenset[str]:

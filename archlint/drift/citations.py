@@ -17,7 +17,7 @@ from archlint.knowledge.libraries.building import languages
 from archlint.manifest.origins import ValueOrigin
 from archlint.manifest.text.problems import Path
 from archlint.production.parts import SourceFile
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _ONE_LINE = re.compile(r"read \S.*:([0-9]{1,9})")
 _NUMBER = re.compile(r"[0-9]{1,15}(?:\.[0-9]{1,9})?")

@@ -18,7 +18,7 @@ from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Path, Place
 from archlint.manifest.text.tree import ABSENT, NAMING, value_at
 from archlint.production.parts import Origin
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Component, System, stated
 from archlint.system.fields import MatchedField, equal, reached, shown
 from archlint.system.workspace import link

@@ -22,7 +22,7 @@ from archlint.manifest.layers import DEPLOYED, ELSEWHERE
 from archlint.manifest.loading import Loaded, load, load_document
 from archlint.manifest.manifest import reads_files
 from archlint.manifest.matching import components_of
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 
 class InvalidManifestError(Exception):

@@ -22,7 +22,7 @@ from archlint.manifest.text.reader import Document
 from archlint.manifest.text.short_forms import long_form_at
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.manifest.text.writing import as_json, flow
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _NOT_IN_THE_TREE = re.compile(r"#|\bx-")
 """Matches the start of a comment or an `x-` block, which rewriting a value would lose."""

@@ -13,8 +13,8 @@ from archlint.manifest.text.problems import Correction, On, Path
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import value_at
 from archlint.manifest.text.writing import scalar
-from archlint.phrases import common_prefix_length
-from archlint.yaml_scalars import resolve
+from archlint.common.phrases import common_prefix_length
+from archlint.common.yaml_scalars import resolve
 
 
 def edit_for(correction: Correction, document: Document) -> Edit | None:

@@ -9,7 +9,7 @@ from archlint.manifest.text.decoding import decode, encoded_like
 from archlint.manifest.text.problems import On, Path, Place
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.spans import Lines
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True, order=True)

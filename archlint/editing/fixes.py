@@ -30,9 +30,9 @@ from archlint.manifest.pasted.recognising import find_pasted
 from archlint.manifest.text.decoding import decode
 from archlint.manifest.text.problems import Correction, Place
 from archlint.manifest.text.reader import Document, read
-from archlint.notes import Note
-from archlint.phrases import counted
-from archlint.records import dataclass, replace
+from archlint.common.notes import Note
+from archlint.common.phrases import counted
+from archlint.common.records import dataclass, replace
 
 UNUSED_IGNORE = "MAN014"
 _MAX_ROUNDS = 12

@@ -18,7 +18,7 @@ from archlint.files.discovery import Source
 from archlint.manifest.text.comments import commented_line, directives
 from archlint.manifest.text.problems import Place
 from archlint.manifest.text.reader import read
-from archlint.notes import Note
+from archlint.common.notes import Note
 
 RunChecks = Callable[[Sequence[Source]], Report]
 

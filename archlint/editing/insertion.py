@@ -16,7 +16,7 @@ from archlint.manifest.text.spans import newline_of
 from archlint.manifest.text.tree import value_at
 from archlint.manifest.text.writing import as_json, flow, scalar
 from archlint.production.parts import Origin
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 
 _COMMENT_DEPTH = 1_000
 """Deeper than any mapping: a comment belongs to the line, before any new line."""

@@ -22,7 +22,7 @@ from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.words import word_list
 from archlint.manifest.origins import origins_of
 from archlint.manifest.text.writing import flow, scalar
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.system.elements import (
     NONE,
     Broker,

@@ -21,7 +21,7 @@ from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import ABSENT, NAMING, value_at
 from archlint.production.parts import Origin
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 
 
 class MergeError(Exception):

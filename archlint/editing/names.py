@@ -14,7 +14,7 @@ from archlint.manifest.references import Kind, references
 from archlint.manifest.text.problems import On, Path
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.tree import value_at
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.build import COMPONENT_SECTIONS
 
 _SECTIONS: dict[str, Kind] = {"teams": "team", "flows": "flow", "locks": "lock"}

@@ -21,7 +21,7 @@ from archlint.manifest.text.decoding import decode, encoded_like
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.spans import newline_of
 from archlint.manifest.text.tree import leaves
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 _COMMENTS_BELOW = re.compile(rf"(?:(?:\r\n|\r|\n)[{SPACES}]*#[^\r\n]*)+")
 _IGNORES_ABOVE = re.compile(rf"(?<![^\r\n])(?>(?:[{SPACES}]*+# *{MARK}[^\r\n]*+[\r\n]++)+)[{SPACES}]*+")

@@ -8,7 +8,7 @@ from archlint.editing.main_entry import reached_from
 from archlint.importers.drafting.technologies import is_known_tool
 from archlint.importers.importing import Imported
 from archlint.knowledge.words import word_set
-from archlint.name_words import words_of_name
+from archlint.common.name_words import words_of_name
 from archlint.production.identity import NOWHERE
 from archlint.system.elements import Component, Datastore, Service, System, stated
 

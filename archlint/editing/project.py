@@ -33,7 +33,7 @@ from archlint.manifest.text.problems import Path as TreePath
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.manifest.wording import not_a_name
-from archlint.records import replace
+from archlint.common.records import replace
 
 _BEING_TYPED = re.compile(r"[A-Za-z0-9._/-]{0,200}\Z")
 _CURSOR = "name-at-the-cursor"

@@ -22,7 +22,7 @@ from archlint.manifest.models import SECTIONS
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.reader import read
 from archlint.plugin import INFO, Check, Severity
-from archlint.records import dataclass, field, replace
+from archlint.common.records import dataclass, field, replace
 
 _NAMED_SECTIONS = frozenset(name for name, section in SECTIONS.items() if section.shape == "named")
 _UNUSED_COMPONENT = "MAN010"

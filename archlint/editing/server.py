@@ -23,7 +23,7 @@ from archlint.files.discovery import Source, display_name, is_manifest
 from archlint.files.errors import UsageError
 from archlint.manifest.text.problems import Place
 from archlint.plugin import ERROR, INFO, WARNING
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.version import VERSION
 
 PAUSE = 0.15

@@ -18,7 +18,7 @@ from archlint.manifest.text.problems import Correction, Place, Problem
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.manifest.text.writing import scalar
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 from archlint.system.workspace import link
 
 _MAX_ROUNDS = 100

@@ -15,7 +15,7 @@ from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.spans import newline_of
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.manifest.text.writing import as_json, flow
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

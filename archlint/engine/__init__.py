@@ -3,7 +3,7 @@
 docs/contributing/architecture.md lists the stages and the folders.
 
 The engine only accesses checks through the registry. It looks at the traits of a check or finding
-(`archlint/traits.py`), never at its code. `tests/engine/test_no_codes.py` enforces that.
+(`archlint/system/traits.py`), never at its code. `tests/engine/test_no_codes.py` enforces that.
 
 - The runner wraps each `Finding` and its check in a `Raised`. Pydantic doesn't keep source positions, so
   a finding has a field path, which `findings/places.py` turns into a line and column. An unset field uses

@@ -11,7 +11,7 @@ from archlint.files.errors import UsageError
 from archlint.manifest.text.decoding import decode_text
 
 if TYPE_CHECKING:
-    from archlint.citations.new_retries import LocatedWrite
+    from archlint.source_code.citations.new_retries import LocatedWrite
     from archlint.engine.request import Request
     from archlint.files.revision import Difference
     from archlint.files.tree import Tree
@@ -28,8 +28,8 @@ def retried_writes_of(revision: Difference, manifests: Sequence[Source], request
     """Return the writes in the run's production code that a change lets a retry duplicate."""
     if not any(_may_change_retries(path, revision) for path in revision.changed):
         return ()
-    from archlint.citations.retry_search import new_retried_writes
-    from archlint.citations.snapshots import files_of
+    from archlint.source_code.citations.retry_search import new_retried_writes
+    from archlint.source_code.citations.snapshots import files_of
 
     root, _, _ = files_of(revision)
     folders = (root,) if request.workspace else tuple(request.folders)
@@ -66,6 +66,6 @@ def changes_cited_code(revision: Difference, manifests: Sequence[Source], reques
     own_manifests = tuple(manifest for manifest in manifests if not manifest.is_other)
     if not revision.changed or not any(map(may_cite_code, own_manifests)):
         return False
-    from archlint.citations.change import edits_or_adds_work
+    from archlint.source_code.citations.change import edits_or_adds_work
 
     return edits_or_adds_work(revision, own_manifests, request.exclude)

@@ -27,9 +27,9 @@ from archlint.files.log import stage
 from archlint.knowledge.catalogue import Catalogue, CatalogueError, catalogue_with
 from archlint.manifest.field_paths import first_key
 from archlint.manifest.models import SECTIONS
-from archlint.notes import Note
+from archlint.common.notes import Note
 from archlint.plugin import Trait
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Element, System
 
 if TYPE_CHECKING:

@@ -16,7 +16,7 @@ from archlint.engine.running.outcomes import Outcomes
 from archlint.engine.teams.coverage import with_others_named, without_findings_in_copies
 from archlint.engine.teams.reading import read_with_others
 from archlint.engine.texts import read_sources
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

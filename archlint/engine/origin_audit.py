@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, get_args
 
-from archlint.citations.audit import Audit, AuditedCitation, audited_citations
-from archlint.citations.citing import citation_for
-from archlint.citations.following import FollowedSpan
-from archlint.citations.locating import Locator, LostReason
-from archlint.citations.source_files import Unreadable
+from archlint.source_code.citations.audit import Audit, AuditedCitation, audited_citations
+from archlint.source_code.citations.citing import citation_for
+from archlint.source_code.citations.following import FollowedSpan
+from archlint.source_code.citations.locating import Locator, LostReason
+from archlint.source_code.citations.source_files import Unreadable
 from archlint.engine.findings.code_notes import CitingValue, CodeNote, CodeNoteKind, OriginAudit, WatchedValue
 from archlint.files.discovery import shown_path
 from archlint.manifest.field_paths import format_route
@@ -17,10 +17,10 @@ from archlint.manifest.pasted.origin_lines import origin_line, value_line
 from archlint.manifest.text.reader import read
 from archlint.production.blind_spots import OriginsLine
 from archlint.production.cited_code import Protection
-from archlint.records import replace
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
-    from archlint.citations.touched import CodeVerdict
+    from archlint.source_code.citations.touched import CodeVerdict
     from archlint.engine.findings.results import Report
     from archlint.files.discovery import Source
     from archlint.files.tree import Tree

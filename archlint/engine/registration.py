@@ -18,10 +18,10 @@ from archlint.engine.registry.plugins import (
 )
 from archlint.engine.registry.registry import Registry
 from archlint.engine.running.deferral import deferred_checks
-from archlint.extension import Extension
+from archlint.system.extension import Extension
 from archlint.files.tree import DISK
 from archlint.plugin import Check
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 from archlint.version import BUILT_IN
 
 if TYPE_CHECKING:

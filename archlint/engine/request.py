@@ -13,7 +13,7 @@ from archlint.engine.registry.selection import Layer, split_selectors, validate_
 from archlint.engine.running.time_limit import CHECK_TIMEOUT
 from archlint.files.discovery import STANDARD_INPUT, Source, searched_paths
 from archlint.files.tree import DISK, Tree
-from archlint.records import dataclass, field, replace
+from archlint.common.records import dataclass, field, replace
 
 if TYPE_CHECKING:
     from archlint.engine.configuration.search import Configurations
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from archlint.importers.importing import Imported, SourceRequest
     from archlint.importers.selection.record import Choice
     from archlint.manifest.text.reader import Document, OriginOverride
-    from archlint.notes import Note
+    from archlint.common.notes import Note
 
 
 STAND_IN_MANIFEST = b"archlint: 1\nfrom: auto\n"

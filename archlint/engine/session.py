@@ -26,14 +26,14 @@ from archlint.files.live_manifests import is_live
 from archlint.files.starter import is_starter
 from archlint.knowledge.dates import OLD_DATA, note_on_age
 from archlint.manifest.text.decoding import decode
-from archlint.notes import Note
-from archlint.records import replace
+from archlint.common.notes import Note
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.configuration.settings import SettingsOf
     from archlint.engine.findings.results import Report
-    from archlint.engine.gate.checking import SnapshotChecker
-    from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
+    from archlint.gate.checking import SnapshotChecker
+    from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
     from archlint.engine.registry.registry import Registry
     from archlint.engine.suppression.baseline import Baseline
     from archlint.files.discovery import Source
@@ -49,7 +49,7 @@ LARGE = 50_000
 def run(request: Request, registry: Registry | None = None) -> Report:
     """Check what the request names and return the Report. Raises UsageError for wrong input (exit code 2)."""
     if request.deployment_files is not None:
-        from archlint.engine.gate.inputs.comparisons import compare_both
+        from archlint.gate.inputs.comparisons import compare_both
 
         return compare_both(request, partial(run, registry=registry))
     request = _resolve_revision(request)
@@ -93,7 +93,7 @@ def _with_advice(report: Report, sources: Sequence[Source], request: Request) ->
 
         report = with_origin_audit(report, citing, request.tree)
     if report.unread_part_ids and not report.summary.no_verdict:
-        from archlint.engine.gate.file_coverage.exclude_advice import how_to_exclude_parts
+        from archlint.gate.file_coverage.exclude_advice import how_to_exclude_parts
 
         report = replace(report, exclude_step=how_to_exclude_parts(sorted(report.unread_part_ids), request))
     return report
@@ -113,7 +113,7 @@ def _with_hints_for_shared_values(report: Report) -> Report:
     """Suggest a single ignore for findings that several components have for the same value, such as a runtime."""
     if not any(map(shared_value_cause, report.findings)):
         return report
-    from archlint.engine.gate.suppression.audit_hints import with_ignores_for_all
+    from archlint.gate.suppression.audit_hints import with_ignores_for_all
 
     return with_ignores_for_all(report)
 
@@ -216,15 +216,15 @@ def _check_or_compare(
     baselines = _read_baselines(own_sources, request, registry, request.revision or request.tree)
     checker_for = partial(_side_checker_for, settings_of, registry)
     if request.revision is not None:
-        from archlint.engine.gate.context import GateContext
-        from archlint.engine.gate.run import GateEngine, check_change
+        from archlint.gate.context import GateContext
+        from archlint.gate.run import GateEngine, check_change
 
         engine = GateEngine(checker_for, partial(try_advised_values, registry=registry), baselines)
         report = check_change(GateContext(request.revision, request, sources, settings_of), engine)
         if request.block:
             report = _with_block(report, request, registry)
         if report.summary.error or report.summary.warning:
-            from archlint.engine.gate.suppression.suggested_ignores import with_hints
+            from archlint.gate.suppression.suggested_ignores import with_hints
 
             report = with_hints(report)  # last: only now is it known which findings name which others
         return _with_accepted_risks(report, sources, request, linked=None)
@@ -336,7 +336,7 @@ def check_side(
     settings_of: SettingsOf, registry: Registry, sources: Sequence[Source], request: Request, admits: Admits
 ) -> RevisionSnapshot:
     """Check one side of a comparison, and return its report, sources and drafts."""
-    from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
+    from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 
     report, linked = _check_whole_or_in_parts(sources, request, settings_of, registry, admits)
     if linked is None:
@@ -346,7 +346,7 @@ def check_side(
 
 def both_sides(request: Request) -> tuple[tuple[Request, Sequence[Source]], tuple[Request, Sequence[Source]]]:
     """Return the request and manifests for the base, and those for the head, of a run with `new_since`."""
-    from archlint.engine.gate.context import input_for_base
+    from archlint.gate.context import input_for_base
 
     request = _resolve_revision(request)
     assert request.revision is not None

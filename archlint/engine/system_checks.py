@@ -21,7 +21,7 @@ from archlint.engine.running.subsumption import without_subsumed
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
 from archlint.plugin import Check, Clear, Datastore, Finding, Severity, Trait
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.workspace import Workspace, link
 
 if TYPE_CHECKING:

@@ -29,7 +29,7 @@ from archlint.files.live_manifests import is_live
 from archlint.manifest.loading import Loaded, failed_load, load_document, with_pasted_answers
 from archlint.manifest.manifest import reads_files
 from archlint.manifest.text.reader import Document, read
-from archlint.records import replace
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.live.joining import JoinedManifest

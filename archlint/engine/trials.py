@@ -21,7 +21,7 @@ from archlint.engine.running.worse import Effect
 from archlint.engine.system_checks import SystemChecker, all_checks
 from archlint.knowledge.dates import tables_outdated_on
 from archlint.manifest.loading import Loaded, load_document
-from archlint.records import dataclass, field, replace
+from archlint.common.records import dataclass, field, replace
 from archlint.system.workspace import Workspace, link
 
 if TYPE_CHECKING:

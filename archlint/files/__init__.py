@@ -9,7 +9,7 @@ Start at `tree.py`. A `Tree` is what the readers of a repository see: the disk, 
 - Searching: `discovery.py` finds manifests, and `live_manifests.py` tells live ones from plain ones. `gitignore.py` and
   `belonging.py` decide which files count, and `inventory.py` records what was read or skipped. `input_split.py` says
   which deployment files the gate compares beside the manifests.
-- Revisions: `revision.py` is the base, `old_manifests.py` has its manifests, and `newer.py` is the head. `files.py` is
+- Revisions: `revision.py` is the base, `base_manifests.py` has its manifests, and `newer.py` is the head. `files.py` is
   the interface for reading configuration from the disk or the base. `git.py` and `blobs.py` read git's objects.
 - Bases: `hook.py` chooses the change and the trust in its author under pre-commit and in CI. `ci.py` has the variables
   of each CI system, and `branch_builds.py` the base of a build without a pull request.

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 _EVENT = "event:"
 """A name with this prefix is a path of keys in GitHub's event file."""

@@ -13,7 +13,7 @@ from archlint.files.boundary import GIT, contains, is_second_worktree, reject_li
 from archlint.files.errors import UsageError
 from archlint.files.paths import relative_path
 from archlint.files.tree import DISK, Tree
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 if TYPE_CHECKING:
     from archlint.files.gitignore import Exclusion

@@ -10,7 +10,7 @@ from itertools import pairwise
 from pathlib import Path
 
 from archlint.files.errors import UsageError
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _HOOK_VARIABLES = frozenset({"GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_PREFIX"})
 """Variables that git sets for its hooks. They describe the hook's folder, so they must not reach our calls of git."""

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from archlint.files.paths import decode_paths
 from archlint.files.tree import DISK
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 FILE = ".gitignore"
 

@@ -11,7 +11,7 @@ from archlint.files.boundary import contains
 from archlint.files.discovery import READ_AT_MOST, is_manifest
 from archlint.files.live_manifests import has_from_none, is_live, paths_in_from
 from archlint.knowledge.words import word_list
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 if TYPE_CHECKING:
     from archlint.files.discovery import Source

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Sequence, Set
 from typing import TYPE_CHECKING, Literal
 
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 if TYPE_CHECKING:
     from archlint.files.gitignore import Rules

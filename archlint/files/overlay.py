@@ -9,7 +9,7 @@ from collections.abc import Callable, Mapping
 from pathlib import PurePath
 
 from archlint.files.tree import DISK, Kind, Tree
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _MAX_LINKS = 40
 

@@ -11,7 +11,7 @@ from archlint.files.checkout import Checkout
 from archlint.files.discovery import is_discovered
 from archlint.files.git import SUBMODULE, Blob
 from archlint.files.overlay import Folder, Node
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _FILES_IN_BATCH = 256
 _CONFIGURATIONS = ("archlint.toml", ".archlint-baseline.json")

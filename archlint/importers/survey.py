@@ -18,7 +18,7 @@ from archlint.importers.selection.repository import Repository
 from archlint.importers.sources import gitops
 from archlint.importers.spelling import spell_values, spell_without_name
 from archlint.production.parts import Origin
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _SOURCES_OF_OBJECTS = frozenset({"kubernetes", "helm", "kustomize", "istio"})
 

@@ -7,7 +7,7 @@ from functools import cache
 from typing import Literal
 
 from archlint.knowledge.parsing import rows_of
-from archlint.name_words import words_of_name
+from archlint.common.name_words import words_of_name
 
 PartKind = Literal["resource", "module", "chart", "base", "object", "value", "message", "file", "folder"]
 _MAX_NAME_LENGTH = 300

@@ -7,7 +7,7 @@ from types import MappingProxyType
 from typing import Any, Literal
 
 from archlint.knowledge.conditions import Condition, Setting, VersionRange
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 BehaviourName = Literal[
     "spreads-over-zones",

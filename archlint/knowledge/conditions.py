@@ -6,7 +6,7 @@ import re
 from fnmatch import fnmatchcase
 
 from archlint.knowledge.running import plain_mode
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 _BOUND = re.compile(r"(>=|<=|>|<|==)?(\d+(?:\.\d+)*)")
 _VERSION = re.compile(r"v?(\d+(?:\.\d+)*)")

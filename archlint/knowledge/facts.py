@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Literal, get_args
 
 from archlint.knowledge.source import Confidence, Provenance, Source
-from archlint.records import dataclass
-from archlint.time_units import YEAR
+from archlint.common.records import dataclass
+from archlint.common.time_units import YEAR
 
 Element = Literal[
     "instance", "host", "disk", "rack", "power", "cooling", "building", "zone", "region", "provider",

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import cache
 
 from archlint.knowledge.parsing import rows_of
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 
 class Grammar(NamedTuple):

@@ -8,7 +8,7 @@ from typing import Literal, get_args
 from archlint.knowledge.blocks.names import Capability
 from archlint.knowledge.conditions import Condition
 from archlint.knowledge.source import Source
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 Use = Literal["reads", "replica-reads", "writes", "failovers", "messages", "publishes", "dead-letters"]
 """`messages` are what consumers get, `publishes` the way into the broker."""

@@ -7,8 +7,8 @@ from collections.abc import Iterable
 from functools import cache
 
 from archlint.knowledge.parsing import rows_of
-from archlint.name_words import words_of_name
-from archlint.records import NamedTuple
+from archlint.common.name_words import words_of_name
+from archlint.common.records import NamedTuple
 
 
 class HarmlessEdit(NamedTuple):

@@ -10,7 +10,7 @@ from functools import cache
 from pathlib import Path
 
 from archlint.knowledge.parsing import parse, rows_of
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 TABLE = Path(__file__).with_name("incidents.tsv")
 

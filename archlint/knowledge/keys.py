@@ -8,7 +8,7 @@ from functools import cached_property, lru_cache
 from typing import Literal
 
 from archlint.knowledge.conditions import VersionRange
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 _SEPARATORS = re.compile(r"[._-]+")
 _MAX_CASE_SENSITIVE = 2

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from types import MappingProxyType
 from typing import Literal
 
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 Dimension = Literal["bytes", "seconds", "per_second", "bytes_per_second", "fraction", "money", "count"]
 

@@ -13,8 +13,8 @@ from typing import Any
 import yaml
 from yaml.events import AliasEvent, MappingEndEvent, MappingStartEvent, ScalarEvent, SequenceEndEvent, StreamEndEvent
 
-from archlint.speedups.yaml_import import LOADER
-from archlint.yaml_scalars import resolve, tagged
+from archlint.common.speedups.yaml_import import LOADER
+from archlint.common.yaml_scalars import resolve, tagged
 
 
 @cache

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from fnmatch import fnmatchcase
 from types import MappingProxyType
 
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 _IGNORED = r"[\s_-]+|\.0$"
 

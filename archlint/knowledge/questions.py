@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from functools import cache
 
 from archlint.knowledge.parsing import rows_of
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 NO_WORDS = "-"
 KNOWERS = ("code", "monitoring", "provider", "person")

@@ -11,7 +11,7 @@ import yaml
 
 from archlint.knowledge.errors import CatalogueError
 from archlint.knowledge.parsing import parse
-from archlint.speedups.yaml_import import LOADER
+from archlint.common.speedups.yaml_import import LOADER
 
 Steps = tuple[str | int, ...]
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Literal, get_args
 
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 if TYPE_CHECKING:
     from archlint.knowledge.reading import Record

@@ -6,7 +6,7 @@ import re
 from functools import cache
 
 from archlint.knowledge.parsing import rows_of
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _EMPTY = "-"
 _REPLACED = "="

@@ -21,7 +21,7 @@ from archlint.knowledge.measures import MEASURES, UNITS, Measure
 from archlint.knowledge.plans import Plans
 from archlint.knowledge.source import Confidence, Provenance
 from archlint.knowledge.source import Source as Source
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 LimitKind = Literal["hard", "quota", "default", "recommended", "tested", "sla", "price"]
 Deployment = Literal["single-az", "same-zone-standby", "multi-az"]

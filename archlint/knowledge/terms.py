@@ -7,7 +7,7 @@ from functools import cache
 from pathlib import Path
 
 from archlint.knowledge.reading import CatalogueFile, Record
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _SEPARATORS_AND_QUOTES = re.compile(r"[-_\s'\"`]")
 

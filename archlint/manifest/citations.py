@@ -11,7 +11,7 @@ from archlint.manifest.origins import ORIGINS, elements_with_origins, place_of_o
 from archlint.manifest.text.comments import all_comments
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _DEFINITION = r" \(in (?!(?:\w*seconds|ms|minutes|hours|days)\))(?P<definition>[\w.]{1,200})\)"
 """`(in seconds)` is a remark."""

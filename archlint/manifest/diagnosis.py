@@ -13,7 +13,7 @@ from archlint.manifest.manifest import reads_files
 from archlint.manifest.names import meant_topic, only_topic
 from archlint.manifest.text.problems import Correction, Path, Problem
 from archlint.manifest.text.reader import Document
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 
 @dataclass(frozen=True, slots=True)

@@ -16,8 +16,8 @@ from typing import Any
 
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import NAMING
-from archlint.phrases import closest_name
-from archlint.records import dataclass
+from archlint.common.phrases import closest_name
+from archlint.common.records import dataclass
 
 ELEMENT_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
 """What a system, component or flow may be named."""

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from datetime import date
 from typing import Annotated, Any, Literal, TypeVar, get_args, get_origin
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 # pydantic would import the plug-ins of every installed distribution into this process.
 os.environ["PYDANTIC_DISABLE_PLUGINS"] = "__all__"

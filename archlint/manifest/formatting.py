@@ -8,7 +8,7 @@ from functools import lru_cache
 from types import MappingProxyType
 
 from archlint.manifest.grammar import BYTES, DURATIONS, SCALES, Dimension, decimal
-from archlint.time_units import DAY, HOUR, MINUTE, YEAR
+from archlint.common.time_units import DAY, HOUR, MINUTE, YEAR
 
 _SCALED_RATES = tuple((f"{scale}/s", factor) for scale, factor in SCALES.items())
 _DISPLAY_UNITS: Mapping[Dimension, tuple[tuple[str, float], ...]] = MappingProxyType(

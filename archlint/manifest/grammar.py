@@ -9,8 +9,8 @@ from functools import lru_cache
 from types import MappingProxyType
 from typing import Literal
 
-from archlint.records import NamedTuple, dataclass
-from archlint.time_units import DAY, HOUR, MINUTE, MONTH, WEEK, YEAR
+from archlint.common.records import NamedTuple, dataclass
+from archlint.common.time_units import DAY, HOUR, MINUTE, MONTH, WEEK, YEAR
 
 Dimension = Literal[
     "duration",

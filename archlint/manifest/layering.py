@@ -18,7 +18,7 @@ from archlint.manifest.origins import ORIGINS
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.short_forms import COMPONENTS
 from archlint.manifest.text.tree import ABSENT, NAMING, value_at
-from archlint.records import replace
+from archlint.common.records import replace
 
 _PROBES_KEY = "health_check"
 _TEAM_FIELDS = ("description", "owner", "tier", "staff_only")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from archlint.manifest.text.problems import Path
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 
 FROM = "from"
 DEPLOYED = "deployed"

@@ -15,7 +15,7 @@ from archlint.manifest.scaling import scale_loads
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.tree import TreeCopy
 from archlint.manifest.validation import validate
-from archlint.records import replace
+from archlint.common.records import replace
 
 
 class LoadMultiplier:

@@ -12,7 +12,7 @@ from archlint.manifest.text.problems import Path, Place, Problem, Related
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.short_forms import spelled_out
 from archlint.manifest.validation import Known, compiled, validate
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 if TYPE_CHECKING:
     from archlint.manifest.corrections.tree import CorrectedTree

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 
 if TYPE_CHECKING:
     from datetime import date

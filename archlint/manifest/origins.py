@@ -13,7 +13,7 @@ from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.short_forms import COMPONENTS
 from archlint.manifest.text.tree import ABSENT, TreeCopy, value_at
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 ORIGINS = "origins"
 COMMON = " (commonly kept)"

@@ -22,7 +22,7 @@ from archlint.manifest.text.reader import read
 from archlint.manifest.text.short_forms import extendable, long_form_at
 from archlint.manifest.text.spans import PathMatch, SpanIndex
 from archlint.manifest.text.tree import ABSENT, TreeCopy, value_at
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 
 if TYPE_CHECKING:
     from decimal import Decimal

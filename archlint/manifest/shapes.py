@@ -13,7 +13,7 @@ from pydantic.fields import FieldInfo
 
 from archlint.manifest.models import SECTIONS, load
 from archlint.manifest.text.problems import Path
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

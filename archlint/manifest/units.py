@@ -25,7 +25,7 @@ from archlint.manifest.grammar import (
     noun,
     pattern,
 )
-from archlint.time_units import MONTH
+from archlint.common.time_units import MONTH
 
 __all__ = [
     "MONTH",

@@ -8,7 +8,7 @@ from archlint.manifest.fast_path.compiled import MODELS
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
-from archlint.notes import Note
+from archlint.common.notes import Note
 
 
 def notes_on_unread_parts(document: Document, known_blocks: Container[str]) -> Iterator[Note]:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from archlint.phrases import listed_fields
+from archlint.common.phrases import listed_fields
 from archlint.production.parts import Origin
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

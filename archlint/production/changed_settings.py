@@ -18,7 +18,7 @@ from archlint.production.resources import Resource
 from archlint.production.safeguards import path_of, type_of
 from archlint.production.value_edits import ValueEdit, edits_below
 from archlint.production.values import Link, plain
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 
 _Thing = Object | Resource | Inputs
 _CHANGES_WITH_EACH_RELEASE = re.compile(r"[._](image|tag|version|checksum\w*|chart)$")

@@ -16,7 +16,7 @@ from archlint.production.parts import UNKNOWN_TEXT
 from archlint.production.resources import Resource
 from archlint.production.traffic import TrafficChange
 from archlint.production.values import plain
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 if TYPE_CHECKING:
     from archlint.production.dumps import BackupJob

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Literal
 
 from archlint.production.parts import Origin, Part
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 Path = tuple[str, ...]
 _MAX_LEAVES_NAMED = 3

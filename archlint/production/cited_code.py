@@ -6,7 +6,7 @@ from typing import Literal
 
 from archlint.production.blind_spots import OriginsLine
 from archlint.production.parts import Origin
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 CodeEdit = Literal["removed", "weakened", "replaced"]
 Protection = Literal["verified", "watched", "contradicted", "lost"]

@@ -18,7 +18,7 @@ from archlint.production.objects import Object
 from archlint.production.parts import Part
 from archlint.production.resources import ComposeService, Resource
 from archlint.production.values import Link, pascal
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 _NUMBER = r"[0-9]{1,9}"
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from archlint.production.identity import Address
 from archlint.production.parts import Origin
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from functools import cache
 
 from archlint.knowledge.parsing import rows_of
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,7 +11,7 @@ from archlint.production.identity import COMPOSE
 from archlint.production.objects import Object, Objects
 from archlint.production.parts import Part, nested_mappings
 from archlint.production.values import plain
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 if TYPE_CHECKING:
     from archlint.production.model import Production

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from archlint.production.parts import Origin
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 UNPUBLISHED = "unpublished"
 """The effect of an edit that ends the last publish to the topic `name`. `shown` names who still consumes it."""

@@ -7,8 +7,8 @@ import datetime
 from archlint.fix import Precaution, Remedy
 from archlint.production.identity import Address
 from archlint.production.parts import Origin
-from archlint.records import dataclass
-from archlint.traits import Trait
+from archlint.common.records import dataclass
+from archlint.system.traits import Trait
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from archlint.production.identity import TERRAFORM, Address
 from archlint.production.parts import Fields, Origin, Part, SourceFile
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 HELM = "helm"
 PIN = "pin"

@@ -8,7 +8,7 @@ from typing import Protocol
 from archlint.production.identity import Address
 from archlint.production.parts import Origin
 from archlint.production.traffic import Backend
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,7 +14,7 @@ from archlint.production.objects import Object, Objects
 from archlint.production.parts import Origin, Part
 from archlint.production.resources import Resource
 from archlint.production.values import Value
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 
 if TYPE_CHECKING:
     from archlint.production.charts import RenderedChart

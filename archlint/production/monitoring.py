@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Generic, TypeVar
 
 from archlint.production.resources import Resource
 from archlint.production.values import Value
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 
 if TYPE_CHECKING:
     from archlint.manifest.models.operations import AlarmSpec

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.phrases import listed
+from archlint.common.phrases import listed
 from archlint.production.identity import Address, kind_and_name
 
 if TYPE_CHECKING:

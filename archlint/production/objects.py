@@ -10,7 +10,7 @@ from typing import Any
 from archlint.production.certainty import is_certain
 from archlint.production.identity import KUBERNETES, Address
 from archlint.production.parts import Origin, Part, SourceFile
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 
 DEFAULT = "default"
 

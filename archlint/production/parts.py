@@ -16,7 +16,7 @@ from typing import Any, Self, TypeVar
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Place
 from archlint.manifest.text.spans import Lines
-from archlint.records import dataclass, field, replace
+from archlint.common.records import dataclass, field, replace
 
 T = TypeVar("T")
 Span = tuple[int, int]

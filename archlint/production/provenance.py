@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from hashlib import sha256
 
 from archlint.production.parts import UNKNOWN_TEXT, Origin, Part, SourceFile
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _COMMENT_OR_SPACE = re.compile(r"(?:^|(?<=\s))(?:#(?!@)|//).*|\s")
 HELM_VALUE = re.compile(r"\.Values\.([\w.]+)")

@@ -6,7 +6,7 @@ from archlint.production.certainty import Guess
 from archlint.production.identity import NOWHERE, Address
 from archlint.production.parts import Origin, Part
 from archlint.production.values import Value
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(slots=True)

@@ -7,13 +7,13 @@ from collections.abc import Iterable
 from functools import cache, lru_cache
 
 from archlint.knowledge.parsing import rows_of
-from archlint.name_words import words_of_name
+from archlint.common.name_words import words_of_name
 from archlint.production.certainty import is_certain, is_whole
 from archlint.production.identity import KUBERNETES, Address
 from archlint.production.parts import Part
 from archlint.production.ratios import ratio
 from archlint.production.values import Link
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 ON = "on"
 OFF = "off"

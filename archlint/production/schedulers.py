@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
 from archlint.knowledge.words import word_list, word_set
-from archlint.name_words import words_of_name
+from archlint.common.name_words import words_of_name
 
 if TYPE_CHECKING:
     from archlint.production.identity import Address

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 
 from archlint.production.objects import texts_of
 from archlint.production.parts import Part
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 Labels = Mapping[str, str]
 

@@ -11,9 +11,9 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import cached_property
 
 from archlint.knowledge.words import word_set
-from archlint.name_words import words_of_name
+from archlint.common.name_words import words_of_name
 from archlint.production.identity import Address
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 Sources = frozenset[Address]
 

@@ -9,7 +9,7 @@ from functools import cache
 from typing import Any, Protocol
 
 from archlint.production.parts import UNKNOWN_TEXT, Fields, Items, Origin, Part
-from archlint.records import dataclass, field, replace
+from archlint.common.records import dataclass, field, replace
 
 MAX_EMBEDDED = 1024 * 1024
 

@@ -11,7 +11,7 @@ from archlint.production.identity import Address, without_tags
 from archlint.production.objects import Object, Objects, texts_of
 from archlint.production.parts import Origin, Part
 from archlint.production.selectors import Labelled, Labels, Selector, selector_of
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 ROLLOUT = "Rollout.argoproj.io"
 KNATIVE = "Service.serving.knative.dev"

@@ -23,7 +23,7 @@ from archlint.prometheus.traffic import Traffic, availability, failure_share, tr
 from archlint.prometheus.unmatched import status_matcher
 from archlint.queries.monitoring.promql import with_matchers
 from archlint.queries.monitoring.series import Requests
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Component, Element, Service, stated
 
 

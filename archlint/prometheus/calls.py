@@ -22,7 +22,7 @@ from archlint.prometheus.matching import Matching
 from archlint.prometheus.requests import MANY_FAILURES, attempts_of
 from archlint.prometheus.traffic import Traffic, attempts_per_request, basis_of
 from archlint.queries.monitoring.promql import one_of
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Call, Component, Datastore, Element, Service, stated
 from archlint.system.naming import name_element
 

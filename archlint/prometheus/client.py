@@ -23,7 +23,7 @@ from urllib.request import HTTPRedirectHandler, HTTPSHandler, ProxyHandler, Requ
 from archlint.files.errors import UsageError
 from archlint.manifest.text.credentials import HIDDEN, without_credentials
 from archlint.queries.monitoring.promql import with_offset
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 Labels = Mapping[str, str]
 Points = dict[int, float]

@@ -12,7 +12,7 @@ from archlint.prometheus.matching import MAX_LISTED, AmbiguousError, Matching, c
 from archlint.prometheus.traffic import with_data
 from archlint.queries.monitoring.promql import MATCHER, negate, one_of, with_matchers
 from archlint.queries.monitoring.series import Requests, Series
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Component, External, Service, System
 
 Edges = dict[tuple[str, str], list[Requests]]

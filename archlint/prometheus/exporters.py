@@ -18,7 +18,7 @@ from archlint.prometheus.matching import MAX_LISTED, Matching, setting_line
 from archlint.prometheus.partitions import hottest_key
 from archlint.prometheus.traffic import basis_of, measure_mean, measure_peak
 from archlint.queries.monitoring.promql import MATCHER, first_selector, metric_of, one_of, with_matchers
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Broker, Component, Consume, Element, Topic, stated
 
 _LOOKBACK, _COUNT_TOLERANCE = 300, 10

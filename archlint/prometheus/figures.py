@@ -11,7 +11,7 @@ from archlint.manifest.grammar import Dimension, decimal
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Path
 from archlint.prometheus.history import DAY, HOUR, MINUTE
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Element
 
 TOLERANCE = 0.1

@@ -24,7 +24,7 @@ from archlint.queries.monitoring.promql import (
     metric_of,
     rate_over,
 )
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 MINUTE, HOUR, DAY = 60, 3_600, 86_400
 _RATE_STEP, _LEVEL_STEP, _FINE_STEP = 30, 300, 5

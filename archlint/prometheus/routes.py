@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator, Mapping
 
 from archlint.analysis.requests.slo_scope import SloScope
-from archlint.phrases import closest_name
+from archlint.common.phrases import closest_name
 from archlint.prometheus.figures import MetricValue, proportion
 from archlint.prometheus.history import History
 from archlint.prometheus.matching import MAX_LISTED, Matching, setting_line, toml_line

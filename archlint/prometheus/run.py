@@ -26,7 +26,7 @@ from archlint.prometheus.requests import Callers, RequestMeasurer
 from archlint.prometheus.traffic import Traffic
 from archlint.prometheus.unmatched import note_unmatched
 from archlint.queries.monitoring.series import unused_names
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Broker, Component, Job, Network, Service, System, Topic
 from archlint.system.elements import Client as Users
 from archlint.system.workspace import link

@@ -6,7 +6,7 @@ import statistics
 from itertools import takewhile
 
 from archlint.prometheus.client import Points
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _NEARBY_SECONDS = 900
 _LEAST_RISE, _STEEP_RISE = 1.5, 10

@@ -12,7 +12,7 @@ from archlint.prometheus.history import HOUR, MINUTE, History, Rate, TimeSpan
 from archlint.prometheus.matching import AmbiguousError, Matching
 from archlint.queries.monitoring.promql import first_selector, increase_over, negate, with_matchers
 from archlint.queries.monitoring.series import Requests, Series, first_of
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Element
 
 ENOUGH_REQUESTS = 1_000

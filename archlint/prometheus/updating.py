@@ -23,7 +23,7 @@ from archlint.prometheus.drift import differences
 from archlint.prometheus.edges import unstated_calls
 from archlint.prometheus.figures import MetricValue, earlier_measurement
 from archlint.prometheus.run import Monitoring
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Component, Service, System, stated
 
 _MIN_DATA_SHARE = 0.5

@@ -6,7 +6,7 @@ from collections.abc import Container, Iterable, Sequence
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.rates.known_load import defaults_of, is_assumed
-from archlint.phrases import listed
+from archlint.common.phrases import listed
 from archlint.system.elements import Component
 
 

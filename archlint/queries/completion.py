@@ -20,7 +20,7 @@ from archlint.analysis.usage.model import Usage
 from archlint.analysis.values import Known
 from archlint.plugin import show
 from archlint.queries.completion_outages import long_outages
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Component, Consume, Element, Flow, Topic, given, stated
 
 _WORST_FIRST = (False, None, True)

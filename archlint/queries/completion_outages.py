@@ -26,7 +26,7 @@ from archlint.analysis.work_outages import (
 )
 from archlint.engine.findings.places import route_of
 from archlint.plugin import show
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Call, Component, Consume, Element, External, Flow, Service, stated
 
 

@@ -21,7 +21,7 @@ from archlint.engine.findings.places import route_of
 from archlint.manifest.formatting import rounded_down
 from archlint.plugin import show
 from archlint.queries.trials import OverrideTrials
-from archlint.records import NamedTuple, replace
+from archlint.common.records import NamedTuple, replace
 from archlint.system.elements import Call, Component, given, present, stated
 from archlint.system.naming import name_element, name_targets
 

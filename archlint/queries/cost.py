@@ -13,7 +13,7 @@ from archlint.engine.findings.places import route_of
 from archlint.knowledge.planning.regions import LIST_REGIONS, factor_of
 from archlint.queries.bottlenecks import CapacityLimit
 from archlint.queries.headroom import Headroom
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import stated
 
 OTHERS = "other resources"

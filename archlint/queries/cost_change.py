@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from archlint.analysis.costs.system_costs import SystemCost
 from archlint.queries.cost import OTHERS
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 TRANSFER = "transfer"
 

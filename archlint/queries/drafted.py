@@ -12,7 +12,7 @@ from archlint.engine.session import Request, run
 from archlint.files.discovery import Source
 from archlint.importers.importing import Imported, SourceRequest
 from archlint.importers.selection.record import Choice
-from archlint.records import replace
+from archlint.common.records import replace
 
 
 def check_from(

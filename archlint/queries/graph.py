@@ -18,7 +18,7 @@ from archlint.analysis.values import Known
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import ERROR, WARNING
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Broker, Call, Caller, Client, Component, Dependency, DependsOn, Outside, Topic
 
 if TYPE_CHECKING:

@@ -32,7 +32,7 @@ from archlint.queries.bottlenecks.of_supplies import measured_lags
 from archlint.queries.bottlenecks.sweep import Sweep
 from archlint.queries.trials import OverrideTrials
 from archlint.queries.zone_outages import ZoneOutage, zone_outages
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Component, Service, stated
 
 SIZED = ("service", "datastore", "cache")

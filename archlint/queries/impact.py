@@ -41,7 +41,7 @@ from archlint.queries.ranking import ranking as ranking
 from archlint.queries.recovery.component import pause_steps
 from archlint.queries.recovery.outage import has_runbook, outage_steps
 from archlint.queries.trials import OverrideTrials
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Client, Component, Consume, Job, given
 
 

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 from archlint.analysis.cascades.answers import FailureRates
 from archlint.analysis.lost_messages import dropping_field, has_one_of_several_nodes, is_in_memory
-from archlint.phrases import listed_names
-from archlint.records import dataclass
+from archlint.common.phrases import listed_names
+from archlint.common.records import dataclass
 from archlint.system.elements import Broker, Component, Service
 
 

@@ -11,7 +11,7 @@ from archlint.analysis.cascades.limits import Use
 from archlint.analysis.cascades.paths import SLIGHT
 from archlint.analysis.cascades.workers import Needed
 from archlint.analysis.operations.outage_timeline import Timeline
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.plugin import show
 from archlint.queries.impact_shortages import scaling_text
 from archlint.queries.ranking import entries

@@ -6,10 +6,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Literal
 
 from archlint.analysis.operations.outage_timeline import Timeline
-from archlint.phrases import listed, listed_names
+from archlint.common.phrases import listed, listed_names
 from archlint.queries.recovery.step import NO_COST, RecoveryStep
 from archlint.queries.trials import OverrideTrials
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Component, External
 
 MAX_KEY_STEPS = 4

@@ -15,10 +15,10 @@ from archlint.analysis.operations.outage_timeline import Event, Moment
 from archlint.analysis.replication.recovery import RecoveryTime, failover_time, recovery_time, restore_time
 from archlint.analysis.requests.paths import Entry, only_provider
 from archlint.analysis.requests.standbys import failover_targets
-from archlint.phrases import listed, listed_names
+from archlint.common.phrases import listed, listed_names
 from archlint.plugin import show
 from archlint.queries.impact_flows import FAILING, QUIET, STATES, AffectedFlow
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Cache, Component, stated
 
 MOST_CAUSES = 10

@@ -19,14 +19,14 @@ from archlint.analysis.primitives.cold_caches import cold_reads
 from archlint.analysis.requests.paths import Entry, passed_by
 from archlint.analysis.requests.units import restriction_of
 from archlint.manifest.formatting import rounded_down
-from archlint.phrases import listed, listed_names
+from archlint.common.phrases import listed, listed_names
 from archlint.plugin import show
 from archlint.queries.concurrency_advice import concurrency_advice
 from archlint.queries.impact_overloads import reported_overloads
 from archlint.queries.impact_steps import Action
 from archlint.queries.ranking import entries
 from archlint.queries.trials import OverrideTrials
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Call, Component, Flow, Service, given
 from archlint.system.naming import name_targets
 

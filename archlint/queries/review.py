@@ -24,7 +24,7 @@ from archlint.queries.obligations.claims import obligations
 from archlint.queries.ranking import RankedSet, Ranking, entries, ranking
 from archlint.queries.slo import Objectives, objectives
 from archlint.queries.trials import OverrideTrials
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Component, Topic, stated
 
 if TYPE_CHECKING:

@@ -16,7 +16,7 @@ from archlint.engine.teams.reading import read_with_others
 from archlint.engine.trials import Trials
 from archlint.files.errors import UsageError
 from archlint.plugin import ERROR, INFO
-from archlint.records import replace
+from archlint.common.records import replace
 
 _IGNORED_FAMILIES = ("MAN", "PRF")
 """Checks of the manifest itself and of missing tests. Their findings do not explain an outage."""

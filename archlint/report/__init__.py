@@ -24,7 +24,7 @@ from __future__ import annotations
 from importlib import import_module
 from typing import TYPE_CHECKING
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.report.style import without_line_commands
 
 if TYPE_CHECKING:

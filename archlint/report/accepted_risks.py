@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.running.worse import has_worsened
 from archlint.engine.suppression.worsened_findings import exposure_text
-from archlint.phrases import counted
+from archlint.common.phrases import counted
 from archlint.report.footer import unread_system_lines
 from archlint.report.style import visible, wrapped
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from archlint.phrases import as_sentence, counted, listed, listed_names
+from archlint.common.phrases import as_sentence, counted, listed, listed_names
 from archlint.plugin import ERROR, INFO, WARNING
 from archlint.report.comment_heading import NO_FINDINGS_IN
 from archlint.report.style import paint, visible, wrapped, wrapped_line

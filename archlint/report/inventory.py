@@ -7,8 +7,8 @@ from collections.abc import Iterator, Sequence
 
 from archlint.files.inventory import Contents, Entry, Role, UnreadProductions
 from archlint.files.shell import shell_words
-from archlint.phrases import counted, first_few
-from archlint.records import replace
+from archlint.common.phrases import counted, first_few
+from archlint.common.records import replace
 from archlint.report.style import visible
 
 _WIDTH = 80

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from archlint.engine.findings.results import Report
-from archlint.records import replace
+from archlint.common.records import replace
 
 
 def with_links(report: Report, manual: str) -> Report:

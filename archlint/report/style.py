@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from archlint.phrases import on_one_line
+from archlint.common.phrases import on_one_line
 
 _CODES = {
     "error": "1;31",

@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING
 from archlint.engine import exit_codes
 from archlint.engine.running.subjects import CHANGE_SUBJECTS, CODE_SUBJECTS
 from archlint.files.hook import PASS_RANGE
-from archlint.phrases import as_sentence, listed, listed_names
+from archlint.common.phrases import as_sentence, listed, listed_names
 from archlint.plugin import ERROR, WARNING, Trait
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.report.comment_heading import NEEDS_REVIEW, PASSED
 from archlint.report.style import visible
 

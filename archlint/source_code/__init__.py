@@ -1,4 +1,4 @@
-"""Reads keys, numbers, duplicate checks and settings from application code. It knows nothing of manifests or git.
+"""Reads keys, numbers, duplicate checks and settings from application code.
 
 Code is never run. It can hold secrets, so no text of it may reach a report or a cache, except as a setting.
 
@@ -11,6 +11,7 @@ Code is never run. It can hold secrets, so no text of it may reach a report or a
 - `readers/` finds a value in such a trace, and compares it with the trace of another revision.
 - `retries/` finds the writes that a retry can duplicate, in a whole application.
 - `verifier.py` is the entry point. It chooses what to trace, and `shortcut.py` spares most edits that work.
+- `citations/` applies all this to the code that a manifest cites. No other part knows of manifests or git.
 
 A reader guesses, so a wrong guess must cost a review, and neither pass harm nor block:
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.source_code.vocabulary import is_named, plain
 
 

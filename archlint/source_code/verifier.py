@@ -6,7 +6,7 @@ from collections.abc import Container, Iterable, Iterator, Sequence
 from functools import cache
 from itertools import islice
 
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.source_code.entries import counterpart, users_of
 from archlint.source_code.readers.key_uses import with_other_uses
 from archlint.source_code.readers.outcomes import CodeReading, EditOutcome, Happening, Reader, Standing, worst_of

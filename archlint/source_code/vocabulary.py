@@ -6,7 +6,7 @@ import re
 from functools import cache, lru_cache
 
 from archlint.knowledge.parsing import rows_of
-from archlint.name_words import words_of_name
+from archlint.common.name_words import words_of_name
 
 _REMEMBERED_NAMES = 8192
 

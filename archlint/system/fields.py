@@ -10,7 +10,7 @@ from archlint.manifest.names import normal
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import ABSENT, NAMING, value_at
 from archlint.manifest.units import Ranged
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Component, stated
 
 _NAME_FIELDS = (*NAMING, "kind")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import ATTRIBUTES, NONE, Path, System
 
 

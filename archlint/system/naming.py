@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.system.elements import Call, Component, Consume, Element, Flow, Publish
 
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 
 from archlint.manifest.text.problems import Correction, Path
-from archlint.phrases import closest_name
-from archlint.records import dataclass, field
+from archlint.common.phrases import closest_name
+from archlint.common.records import dataclass, field
 from archlint.system.elements import Client, Component, Job, Network, Outside, Service, System, Topic
 
 NAMES_SHOWN = 6

@@ -7,9 +7,9 @@ from datetime import date, timedelta
 from functools import cache
 from itertools import pairwise
 
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import Job
-from archlint.time_units import DAY, HOUR, MINUTE
+from archlint.common.time_units import DAY, HOUR, MINUTE
 
 _ALIASES = {
     "hourly": "0 * * * *", "daily": "0 0 * * *", "midnight": "0 0 * * *", "nightly": "0 0 * * *",

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any
 from archlint.manifest.loading import Loaded, as_corrected
 from archlint.manifest.manifest import reads_files
 from archlint.manifest.text.problems import Problem, Related
-from archlint.phrases import listed
-from archlint.records import dataclass, field, replace
+from archlint.common.phrases import listed
+from archlint.common.records import dataclass, field, replace
 from archlint.system.build import build_system
 from archlint.system.dependencies import join_replicas
 from archlint.system.elements import System

@@ -24,7 +24,7 @@ from archlint.plugin import (
     given,
     stated,
 )
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 
 class Breach(NamedTuple):

@@ -24,7 +24,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.time_units import DAY
+from archlint.common.time_units import DAY
 
 _SERVER_TLS_SETTINGS = ("ssl", "sslmode", "tls", "TransitEncryptionEnabled")
 _DRIVER_TLS_SETTINGS = ("sslmode", "PGSSLMODE")

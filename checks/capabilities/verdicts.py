@@ -14,7 +14,7 @@ from archlint.analysis.capabilities.requirements import Entrance, Requirement, e
 from archlint.analysis.capabilities.unread_settings import unread_settings
 from archlint.checks.capabilities.breaches import Breach, Hop, Rule, Satisfied, Undetermined
 from archlint.plugin import Component, System, Unknown
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 State: TypeAlias = Literal["broken", "not known", "holds"]
 

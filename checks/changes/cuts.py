@@ -35,7 +35,7 @@ from archlint.production.schedulers import may_be_scheduler
 from archlint.production.stores import store_at
 from archlint.production.value_edits import ValueEdit
 from archlint.production.workloads import SCALED
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _LIFECYCLES = ("_lifecycle_configuration", "_management_policy")
 _TARGETS = ("_service", "_autoscaling_group", "_attachment")

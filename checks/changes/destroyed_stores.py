@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.phrases import as_sentence
+from archlint.common.phrases import as_sentence
 from archlint.plugin import WARNING, Trait, check, either
 from archlint.production.changes import Change, Revisions
 from archlint.production.edited_fields import EditedField

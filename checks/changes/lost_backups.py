@@ -14,7 +14,7 @@ from archlint.production.naming import name_address, name_list
 from archlint.production.objects import Object
 from archlint.production.parts import Origin, Part
 from archlint.production.resources import Resource
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 
 class LostBackup(NamedTuple):

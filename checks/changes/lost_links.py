@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import TypeVar
 
 from archlint.analysis.load.topics.senders import OUTSIDE_PRODUCERS
-from archlint.phrases import abridged
+from archlint.common.phrases import abridged
 from archlint.plugin import WARNING, Trait, Unknown, check, either
 from archlint.production.changes import Revisions
 from archlint.production.edited_fields import STOPPED, UNCONSUMED, UNPUBLISHED, EditedField

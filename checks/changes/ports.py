@@ -13,7 +13,7 @@ from archlint.production.objects import Object
 from archlint.production.parts import Part
 from archlint.production.references import backends_of
 from archlint.production.workloads import Workload
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 _PROBES = ("livenessProbe", "readinessProbe", "startupProbe")
 

@@ -8,7 +8,7 @@ from archlint.checks.changes.lost_links import paired
 from archlint.production.changes import Revisions
 from archlint.production.identity import Address
 from archlint.production.links import Links, QueueNames
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _FLAGS_OF_WORKERS = ("-Q", "-q", "--queue", "--queues")
 

@@ -13,7 +13,7 @@ from archlint.production.identity import TERRAFORM, Address
 from archlint.production.inputs import RootVariables
 from archlint.production.parts import Origin, Part
 from archlint.production.values import plain
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _MIN_SIMILARITY = 0.6
 """The share of equal characters from which two names count as the same, as in `difflib.get_close_matches`."""

@@ -30,7 +30,7 @@ from archlint.production.stores import store_at
 from archlint.production.value_edits import ValueEdit
 from archlint.production.values import Value
 from archlint.production.workloads import SCALED
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 _REPLICAS = ("spec", "replicas")
 _SAFEGUARDS_OF_SEVERAL_REPLICAS = ("budget", "spread", "rollout")

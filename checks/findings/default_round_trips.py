@@ -9,7 +9,7 @@ from typing import TypeVar
 from archlint.analysis.analyses import Analyses, with_typical_round_trips
 from archlint.analysis.values import unless_undecided
 from archlint.plugin import Element, Finding, NotApplicable, Unknown, show
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import AbsentOperand
 
 _Subject = TypeVar("_Subject", bound=Element)

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable
 from typing import Generic, TypeVar
 
 from archlint.plugin import Severity
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 Case = TypeVar("Case")
 

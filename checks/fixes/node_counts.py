@@ -13,7 +13,7 @@ from archlint.analysis.usage.resources import usages
 from archlint.analysis.usage.survivors import guests_of
 from archlint.checks.fixes.replica_counts import consumers_for_replicas, edit_instances
 from archlint.plugin import Component, Known, Remedy, Service, either, quoted_edit, stated
-from archlint.records import replace
+from archlint.common.records import replace
 
 
 def survive_host_loss(loss: HostLoss, healthy: list[Usage], analyses: Analyses) -> Remedy | None:

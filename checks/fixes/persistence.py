@@ -12,7 +12,7 @@ from archlint.analysis.settings.configuration import Setting, flag
 from archlint.analysis.settings.stated_settings import StatedSettings
 from archlint.analysis.technology import known_technology, runs
 from archlint.plugin import NONE, Cache, Component, stated
-from archlint.records import replace
+from archlint.common.records import replace
 
 _INSTRUCTION = ". Give each node an append-only file on a persistent disk"
 

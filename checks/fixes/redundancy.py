@@ -60,7 +60,7 @@ from archlint.plugin import (
     quoted_edit,
     stated,
 )
-from archlint.records import replace
+from archlint.common.records import replace
 
 _ZONES_OF_A_QUORUM = 3
 _KAFKA_OFFSETS_REPLICATION = "offsets.topic.replication.factor"

@@ -24,7 +24,7 @@ from archlint.analysis.timing.slow_targets import Work, rounds, tries_of_slow
 from archlint.checks.fixes.alternatives import listed_changes, with_edits_of
 from archlint.fix import joined
 from archlint.plugin import Call, Caller, Component, Fix, Known, Remedy, edit, stated
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.implied_calls import ways_in
 from archlint.system.naming import name_targets
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from archlint.phrases import listed
+from archlint.common.phrases import listed
 from archlint.plugin import ERROR, INFO, WARNING, NotApplicable, Unknown, check
 from archlint.production.certainty import is_certain, is_whole
 from archlint.production.containers import has_port, is_for_metrics, protocol_of

@@ -25,8 +25,8 @@ from archlint.plugin import (
     quoted_edit,
     show,
 )
-from archlint.records import dataclass, replace
-from archlint.time_units import DAY, MONTH
+from archlint.common.records import dataclass, replace
+from archlint.common.time_units import DAY, MONTH
 
 NEAR = 0.8
 """Share of the range from which a counter is reported, whatever its rate."""

@@ -22,7 +22,7 @@ from archlint.plugin import (
     Unknown,
     check,
 )
-from archlint.records import replace
+from archlint.common.records import replace
 
 if TYPE_CHECKING:  # at run time, these are only imported if a manifest names a technology
     from archlint.analysis.limits.comparison import Breach, Comparison

@@ -28,9 +28,9 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Dependency, Job
-from archlint.time_units import MINUTE
+from archlint.common.time_units import MINUTE
 
 NEAR = 0.8
 """The share of the rate limit above which an unusually high peak gets rejected."""

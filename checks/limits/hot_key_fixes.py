@@ -19,7 +19,7 @@ from archlint.checks.fixes.settings import quote_settings
 from archlint.checks.fixes.split_keys import finer_key_than, quoted_name, replace_key
 from archlint.fix import in_lower_case
 from archlint.plugin import Cache, Component, Remedy, Topic, edit, either, given, implied_edit, quoted_edit, stated
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _SHARE_OF_A_BAD_KEY = 0.5
 """A key with a value that gets more of the writes than this is the wrong key, and a suffix only postpones its limit."""

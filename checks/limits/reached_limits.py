@@ -10,7 +10,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds, quotient
 from archlint.analysis.technology import LIMIT_KEYS, may_have_limits
 from archlint.fix import in_lower_case
-from archlint.phrases import upper_first
+from archlint.common.phrases import upper_first
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -31,7 +31,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 if TYPE_CHECKING:  # at run time, these are only imported if a manifest names a technology
     from archlint.analysis.limits.comparison import Breach
@@ -258,7 +258,7 @@ def _describe_limit_kind(breach: Breach) -> str:
 def _growth_clears(breach: Breach, growth: Growth, months_ahead: float) -> Iterator[Clear]:
     """Yield a growth that reaches the limit only after the horizon, and a limit that is high enough until then."""
     from archlint.checks.limits.limit_findings import clear_by_raising
-    from archlint.time_units import MONTH
+    from archlint.common.time_units import MONTH
 
     component = breach.subject.component
     factor = 1 / breach.exposure

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
-from archlint.phrases import upper_first
+from archlint.common.phrases import upper_first
 from archlint.plugin import Call, show
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.naming import name_element
 
 if TYPE_CHECKING:

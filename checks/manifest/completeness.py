@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
-from archlint.phrases import counted
+from archlint.common.phrases import counted
 from archlint.plugin import INFO, Evaluation, Evidence, Finding, Iterator, Options, check, show
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

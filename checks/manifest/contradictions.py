@@ -18,7 +18,7 @@ from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import does, is_home_made, known_technology
 from archlint.analysis.zero_values import impossible_zeros
 from archlint.fix import joined, named_edit
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.plugin import (
     ERROR,
     NONE,
@@ -46,7 +46,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import key_route
 from archlint.system.naming import name_element
 

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.evidence import holder_of
-from archlint.phrases import first_few, listed_names
+from archlint.common.phrases import first_few, listed_names
 from archlint.plugin import WARNING, Finding, Iterator, NotApplicable, Related, System, Trait, check
 
 if TYPE_CHECKING:

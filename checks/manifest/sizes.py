@@ -26,7 +26,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.naming import name_element
 
 CACHED_PART = 0.01

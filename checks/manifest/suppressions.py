@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from archlint.analysis.analyses import Analyses
-from archlint.phrases import listed
+from archlint.common.phrases import listed
 from archlint.plugin import WARNING, Finding, Ignore, Iterator, Options, Trait, Waiver, check, either
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @check("MAN011", "unused-waiver", severity=WARNING, harm=0, when=1, traits=(Trait.UNUSED_ACCEPTANCE,))

@@ -14,7 +14,7 @@ from archlint.analysis.operations.rollout_targets import stopped_flows
 from archlint.analysis.operations.signals import shows
 from archlint.analysis.replication.failover import has_two_failovers
 from archlint.analysis.usage.resources import throughput_used
-from archlint.phrases import counted
+from archlint.common.phrases import counted
 from archlint.plugin import (
     INFO,
     NONE,
@@ -37,7 +37,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 MAX_RELATED = 3
 

@@ -48,7 +48,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.system.elements import key_route
-from archlint.time_units import YEAR
+from archlint.common.time_units import YEAR
 
 if TYPE_CHECKING:
     from archlint.system.sections import ChangeSpec

@@ -11,7 +11,7 @@ from archlint.analysis.primitives.effects import publishes_of_message
 from archlint.analysis.primitives.idempotency import shortfall_of_dedupe
 from archlint.analysis.protections.model import assumed_by
 from archlint.analysis.requests.kinds import calls_of_message
-from archlint.phrases import counted
+from archlint.common.phrases import counted
 from archlint.plugin import (
     INFO,
     NONE,

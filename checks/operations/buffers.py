@@ -46,7 +46,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import replace
+from archlint.common.records import replace
 
 MARGIN = 1.25
 """How many times the expected outage an advised buffer lasts."""

@@ -22,7 +22,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.time_units import DAY
+from archlint.common.time_units import DAY
 
 RENEWAL_DAYS = 30.0
 """Days before the expiry at which programs renew a certificate, and people still have time to renew it."""

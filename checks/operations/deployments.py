@@ -13,7 +13,7 @@ from archlint.analysis.settings.meanings import switch_for
 from archlint.checks.findings.assumed_harm import assume_outage_matters
 from archlint.checks.fixes.schedulers import lock_for_rolling_deploys
 from archlint.checks.fixes.settings import in_manifest
-from archlint.name_words import words_of_name
+from archlint.common.name_words import words_of_name
 from archlint.plugin import (
     INFO,
     NONE,

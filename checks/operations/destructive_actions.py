@@ -11,7 +11,7 @@ from archlint.analysis.operations.derived_data import has_a_source
 from archlint.analysis.settings.meanings import setting_for, switch_for
 from archlint.checks.findings.assumed_harm import assume_data_matters
 from archlint.checks.fixes.settings import set_settings
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.plugin import (
     INFO,
     NONE,

@@ -36,8 +36,8 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import dataclass
-from archlint.time_units import DAY, MONTH
+from archlint.common.records import dataclass
+from archlint.common.time_units import DAY, MONTH
 
 COUNTED_DAYS = 90
 """Up to this many days ahead, a message counts the days. Beyond that, it names the month."""

@@ -18,7 +18,7 @@ from archlint.analysis.orchestration import is_scheduled
 from archlint.analysis.technology import behaves
 from archlint.checks.fixes.alternatives import with_edits_of
 from archlint.checks.operations.probe_fields import field_of_probe, name_probe
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.plugin import (
     WARNING,
     Component,

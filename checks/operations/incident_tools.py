@@ -10,7 +10,7 @@ from archlint.analysis.availability.domains import Domain
 from archlint.analysis.operations.tools import lost_with, needed_by_users, primaries
 from archlint.analysis.orchestration import is_platform
 from archlint.analysis.requests.graph import shared_graph
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.plugin import (
     ERROR,
     INFO,

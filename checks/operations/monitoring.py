@@ -10,7 +10,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.instances import zones
 from archlint.analysis.requests.graph import shared_graph
 from archlint.analysis.technology import behaves_or_is_listed, runs
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.plugin import (
     WARNING,
     Call,

@@ -15,7 +15,7 @@ from archlint.analysis.timing.retries import time_of_deliveries
 from archlint.checks.findings.assumed_harm import assume_messages_matter
 from archlint.checks.fixes import dead_letter_queues
 from archlint.checks.fixes.alternatives import listed_changes
-from archlint.phrases import counted
+from archlint.common.phrases import counted
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -44,7 +44,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.time_units import DAY
+from archlint.common.time_units import DAY
 
 WEEKEND = 2 * DAY
 """Seconds. Dead letters that are kept for less can be gone before anybody looks."""

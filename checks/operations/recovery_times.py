@@ -47,7 +47,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 _SHARED_STEPS = ("operations.", "snapshots.")
 STEP_NAMES = {

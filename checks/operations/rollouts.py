@@ -13,7 +13,7 @@ from archlint.analysis.operations.rollout_targets import around_entry, behind_en
 from archlint.analysis.requests.graph import shared_graph
 from archlint.checks.fixes.purposes import NOT_ALL_AT_ONCE
 from archlint.checks.operations.rollout_advice import release_in_steps
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -37,7 +37,7 @@ from archlint.plugin import (
     quoted_edit,
     show,
 )
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.naming import name_flows
 
 if TYPE_CHECKING:

@@ -21,7 +21,7 @@ from archlint.plugin import (
     check,
     stated,
 )
-from archlint.records import replace
+from archlint.common.records import replace
 
 
 def _shares_its_disk(component: Component) -> bool:

@@ -28,7 +28,7 @@ from archlint.checks.primitives.retries import (
     severity_of_unlimited,
 )
 from archlint.fix import joined
-from archlint.phrases import listed
+from archlint.common.phrases import listed
 from archlint.plugin import (
     ERROR,
     INFO,

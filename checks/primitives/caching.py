@@ -48,7 +48,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import replace
+from archlint.common.records import replace
 
 WRITES_GO_THROUGH = frozenset({"write-through", "write-back"})
 

@@ -43,7 +43,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import replace
+from archlint.common.records import replace
 
 MIN_ROUND_TRIPS = 10
 """Round trips that an election timeout lasts at least, as etcd's makers advise."""

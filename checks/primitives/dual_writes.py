@@ -36,7 +36,7 @@ from archlint.checks.fixes.outboxes import change_log_of, place_of_outbox
 from archlint.checks.fixes.wal_limits import limit_new_slot
 from archlint.checks.primitives.leases import advise_lease_for_late_commit
 from archlint.fix import manual_step
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.plugin import (
     ERROR,
     INFO,

@@ -60,7 +60,7 @@ from archlint.checks.fixes.alternatives import (
 )
 from archlint.checks.primitives.intervals import show_every
 from archlint.fix import joined
-from archlint.phrases import listed, listed_names
+from archlint.common.phrases import listed, listed_names
 from archlint.plugin import (
     NONE,
     Call,
@@ -80,7 +80,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.naming import name_element, name_targets
 
 _RESUME = (

@@ -38,7 +38,7 @@ from archlint.plugin import (
     check,
     present,
 )
-from archlint.records import replace
+from archlint.common.records import replace
 
 _RISES = (
     Rise(2, INFO, ERROR),

@@ -46,7 +46,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.system.naming import name_targets
-from archlint.time_units import DAY
+from archlint.common.time_units import DAY
 
 _MARGIN = 0.8
 """The share of a key's lifetime that the advised deliveries may take."""

@@ -58,7 +58,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import NamedTuple, replace
+from archlint.common.records import NamedTuple, replace
 from archlint.system.elements import AbsentOperand, Caller
 from archlint.system.schedules import shortest_gap
 

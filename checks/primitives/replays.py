@@ -32,7 +32,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.time_units import DAY, MONTH
+from archlint.common.time_units import DAY, MONTH
 
 HORIZON = 6.0
 """How many months ahead to check, the same as for the disks of datastores."""

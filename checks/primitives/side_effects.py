@@ -33,7 +33,7 @@ from archlint.plugin import (
     Unknown,
     check,
 )
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.naming import name_targets
 
 

@@ -10,7 +10,7 @@ from archlint.analysis.formulas.thresholds import quotient
 from archlint.analysis.memo import once
 from archlint.analysis.operations.derived_data import has_a_source
 from archlint.fix import manual_step
-from archlint.phrases import upper_first
+from archlint.common.phrases import upper_first
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -29,7 +29,7 @@ from archlint.plugin import (
     check,
     stated,
 )
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 Path = tuple[str | int, ...]
 

@@ -25,7 +25,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.time_units import MONTH
+from archlint.common.time_units import MONTH
 
 
 @check("PRF040", "test-pyramid-inverted", severity=INFO, default=False, harm=1, when=3)

@@ -10,7 +10,7 @@ from archlint.analysis.evidence import latest, of_control, of_experiment, of_reh
 from archlint.analysis.formulas.thresholds import quotient
 from archlint.analysis.operations.survived_zones import spreads_over_unnamed_zones, survived_zones
 from archlint.fix import manual_step
-from archlint.phrases import first_few, listed_names
+from archlint.common.phrases import first_few, listed_names
 from archlint.plugin import (
     INFO,
     NONE,
@@ -29,7 +29,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import DependsOn
 
 CONTROLS = (("circuit_breaker", "circuit breaker", "dependency-latency"), ("fallback", "fallback", "dependency-loss"))

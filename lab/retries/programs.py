@@ -8,7 +8,7 @@ from pathlib import Path
 
 import yaml
 
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from lab.retries.mock import Ledger, serving
 from lab.servers import HOST, NODE_MODULES, Servers, free_port, program, running, wait_until
 

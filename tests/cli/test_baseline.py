@@ -10,7 +10,7 @@ import pytest
 
 from archlint.engine import exit_codes, session
 from archlint.engine.findings.results import Fault, Report
-from archlint.records import replace
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from tests.support.command_line import Run

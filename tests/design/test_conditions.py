@@ -25,7 +25,7 @@ from archlint.engine.request import Request
 from archlint.engine.session import run
 from archlint.knowledge.planning.latency import Latency
 from archlint.plugin import ERROR, WARNING
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.report.analysis.design_text import design_text
 
 pytestmark = pytest.mark.tier("ci")

@@ -19,7 +19,7 @@ from archlint.design.search import Search
 from archlint.engine.request import Request
 from archlint.engine.session import run
 from archlint.plugin import ERROR, WARNING
-from archlint.records import replace
+from archlint.common.records import replace
 
 pytestmark = pytest.mark.tier("ci")
 

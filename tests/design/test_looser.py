@@ -13,7 +13,7 @@ from archlint.design.offers import Offers
 from archlint.design.requirements import External, Requirements
 from archlint.design.scoring import Scorer
 from archlint.design.search import Search
-from archlint.records import replace
+from archlint.common.records import replace
 
 JUDGE = Scorer(datetime.date(2026, 12, 1), Offers())
 FIGURES = {"BoundedStaleness": "(5s)", "FaultTolerance": "(2)"}

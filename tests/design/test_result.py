@@ -6,7 +6,7 @@ import pytest
 
 from archlint.design.result import _rules_out_design
 from archlint.plugin import WARNING
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.testing import lint, whole
 
 SLOW_CONSUMER = """

@@ -8,12 +8,12 @@ from pathlib import Path
 
 import pytest
 
-from archlint import engine
+from archlint import engine, gate
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.registration import load_registry
 from archlint.knowledge import parsing
 
-ENGINE = Path(engine.__file__).parent
+FOLDERS = [Path(package.__file__).parent for package in (engine, gate)]
 ERRORS = "findings/manifest_errors.py"
 CODE = re.compile(r"\b[A-Z]{3}[0-9]{3}\b")
 ADVICE = ("configuration/keys.py", "only LIM005 forecasts growth, so set its `months` option under `checks`")
@@ -40,9 +40,9 @@ def names_a_check():
 
 @pytest.fixture(scope="module")
 def strings():
-    """Each string of the engine, with its file."""
-    files = sorted(ENGINE.rglob("*.py"))
-    return [(file.relative_to(ENGINE).as_posix(), text) for file in files for text in strings_in(file.read_bytes())]
+    """Each string of the engine and the gate, with its file."""
+    files = {file: file.relative_to(folder).as_posix() for folder in FOLDERS for file in sorted(folder.rglob("*.py"))}
+    return [(name, text) for file, name in files.items() for text in strings_in(file.read_bytes())]
 
 
 @pytest.mark.tier("ci")

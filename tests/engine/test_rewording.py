@@ -21,7 +21,7 @@ from archlint.engine.session import run
 from archlint.fix import Fix, Remedy
 from archlint.knowledge.parsing import rows_of
 from archlint.plugin import Finding
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.report import RenderOptions, render
 from archlint.report.findings.fix_choices import choices_of
 from archlint.report.findings.question_choice import choose_questions

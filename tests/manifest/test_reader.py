@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from archlint.manifest.text.problems import Place, Problem
 from archlint.manifest.text.reader import Document, read
-from archlint.yaml_scalars import resolve
+from archlint.common.yaml_scalars import resolve
 
 
 def document(source: str | bytes) -> Document:

@@ -40,7 +40,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.testing import TODAY, lint, whole
-from archlint.time_units import DAY
+from archlint.common.time_units import DAY
 from tests.support.plugin_api import plug_in
 
 pytestmark = pytest.mark.tier("ci")

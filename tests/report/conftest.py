@@ -26,7 +26,7 @@ from archlint.engine.loading import load_workspace
 from archlint.engine.request import Request
 from archlint.engine.session import run
 from archlint.manifest.text.problems import Place
-from archlint.notes import Note
+from archlint.common.notes import Note
 from archlint.plugin import ERROR, INFO, WARNING, Check, Finding, Service, Severity, check
 from archlint.queries.review import Review, review
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from archlint.citations.source_files import CodeFile
-from archlint.citations.spans import extent_of
+from archlint.source_code.citations.source_files import CodeFile
+from archlint.source_code.citations.spans import extent_of
 from archlint.source_code.readers.guards import read_guards
 from archlint.source_code.readers.keys import read_keys, read_unclear_keys
 from archlint.source_code.readers.numbers import NumberReader

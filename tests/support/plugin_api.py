@@ -7,7 +7,7 @@ import inspect
 from archlint.engine.registration import load_registry
 from archlint.engine.registry.plugins import EntryPoint
 from archlint.engine.registry.registry import Registry
-from archlint.speedups import record_classes
+from archlint.common.speedups import record_classes
 
 
 def signature_of(function):

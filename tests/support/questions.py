@@ -2,7 +2,7 @@
 
 import re
 
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.report.findings.question_choice import choose_questions
 
 

@@ -13,7 +13,7 @@ from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from typing import Generic, TypeVar
 
 from archlint.analysis.formulas.graph import CYCLE_STARTS, Graph, cyclic_components, path_in, reachable
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 N = TypeVar("N", bound=Hashable)
 W = TypeVar("W")

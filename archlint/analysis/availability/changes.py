@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING, Any
 from archlint.analysis.load.instances import fewest, zones
 from archlint.analysis.values import Known, Unknown
 from archlint.manifest.field_paths import key_route
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Component, System, stated
-from archlint.time_units import YEAR
+from archlint.common.time_units import YEAR
 
 if TYPE_CHECKING:
     from archlint.manifest.models.changes import ChangeSpec

@@ -33,8 +33,8 @@ from archlint.analysis.requests.slo_scope import SloScope, fronts_of, has_defaul
 from archlint.analysis.technology import behaves
 from archlint.analysis.values import Known, Unknown
 from archlint.manifest.field_paths import key_route
-from archlint.phrases import listed_names
-from archlint.records import dataclass, field, replace
+from archlint.common.phrases import listed_names
+from archlint.common.records import dataclass, field, replace
 from archlint.system.elements import Cache, Component, Datastore, Dependency, External, Flow, System, given, stated
 
 if TYPE_CHECKING:

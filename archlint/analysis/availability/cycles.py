@@ -8,7 +8,7 @@ from math import prod
 from archlint.analysis.availability.bootstrap import Need, unmet
 from archlint.analysis.formulas.graph import Graph, cyclic_components, shortest_cycle
 from archlint.analysis.requests.units import restriction_of
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Call, Component, Dependency, Element, Service, System, stated
 
 IN_CYCLES = frozenset({"call", "publish", "consume", "depends_on", "backed_by"})

@@ -8,7 +8,7 @@ from functools import cached_property
 from typing import Any
 
 from archlint.analysis.replication.members import unlisted_members
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Component, Datastore, External, System, stated
 
 WIDE = frozenset({"region", "provider", "account"})

@@ -18,9 +18,9 @@ from archlint.analysis.replication.redundancy import Redundancy, redundancy
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.technology import logical_stores
 from archlint.analysis.values import Known
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import NONE, Component, Flow, stated
-from archlint.time_units import YEAR
+from archlint.common.time_units import YEAR
 
 if TYPE_CHECKING:
     from archlint.knowledge.catalogue import Catalogue

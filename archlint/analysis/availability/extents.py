@@ -15,7 +15,7 @@ from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.requests.graph import RequestGraph
 from archlint.analysis.requests.paths import Entry, alternatives, full_alternatives, passed_by, providers
 from archlint.analysis.requests.standbys import failover_targets
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Component, Dependency, Flow
 
 EDGES_OF_ONE = 10

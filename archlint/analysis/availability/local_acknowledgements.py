@@ -17,7 +17,7 @@ from archlint.analysis.replication.writes import copies_awaited
 from archlint.analysis.technology import behaves
 from archlint.analysis.values import Known, Unknown
 from archlint.manifest.absent import present
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, Datastore, stated
 
 if TYPE_CHECKING:

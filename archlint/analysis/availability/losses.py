@@ -41,7 +41,7 @@ from archlint.analysis.requests.paths import (
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.technology import behaves
 from archlint.analysis.values import Known, Unknown
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import (
     Cache,
     Component,

@@ -31,7 +31,7 @@ from archlint.analysis.replication.recovery import failover_time, repair_of
 from archlint.analysis.requests.paths import Reliance, needing_share, passed_by, share_of
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.values import Known
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Component, Dependency, External, Flow, Outside, Topic
 
 if TYPE_CHECKING:

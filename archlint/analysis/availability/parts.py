@@ -33,7 +33,7 @@ from archlint.analysis.timing.proxies import has_standby
 from archlint.analysis.values import Known
 from archlint.analysis.zero_values import stopping_field, zero_count_field
 from archlint.manifest.field_paths import key_route
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import (
     Broker,
     Component,
@@ -46,7 +46,7 @@ from archlint.system.elements import (
     Topic,
     stated,
 )
-from archlint.time_units import YEAR
+from archlint.common.time_units import YEAR
 
 
 @dataclass(frozen=True, slots=True)

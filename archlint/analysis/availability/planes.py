@@ -16,7 +16,7 @@ from archlint.analysis.requests.graph import shared_graph
 from archlint.analysis.requests.paths import entries_of_draft, is_on_path, with_callers
 from archlint.analysis.requests.slo_scope import SloScope, is_critical
 from archlint.analysis.requests.units import restriction_of
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import (
     NONE,
     Cache,

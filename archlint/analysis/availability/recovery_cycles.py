@@ -21,7 +21,7 @@ from archlint.analysis.requests.paths import alternatives
 from archlint.analysis.requests.units import restriction_of
 from archlint.manifest.absent import present
 from archlint.manifest.field_paths import key_route
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.build import listed
 from archlint.system.elements import (
     Cache,

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.memo import once
 from archlint.analysis.technology import mode_of, running, served_at, technology_of
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, Topic, stated
 
 if TYPE_CHECKING:

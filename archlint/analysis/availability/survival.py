@@ -18,7 +18,7 @@ from archlint.analysis.requests.covers import Outage, cover_of_failover, cover_o
 from archlint.analysis.requests.standbys import failover_controllers, failover_targets
 from archlint.analysis.technology import server_of
 from archlint.analysis.values import Known, Unknown
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Broker, Cache, Component, Datastore, Network, Service, Topic, stated
 
 _KINDS_WITH_INSTANCES = (Service, Datastore, Cache, Broker, Topic)

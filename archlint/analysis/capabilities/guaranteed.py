@@ -16,7 +16,7 @@ from archlint.knowledge.blocks.names import Capability as Capability
 from archlint.knowledge.guarantees import ANY, Reason, Ruling, rule_on
 from archlint.knowledge.guarantees import Use as Use
 from archlint.manifest.field_paths import key_route
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, Element, Topic
 
 if TYPE_CHECKING:

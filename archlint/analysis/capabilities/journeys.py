@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from archlint.analysis.capabilities.requirements import Entrance
 from archlint.analysis.requests.units import Step, Unit, units_of
 from archlint.analysis.technology import served_at
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import (
     Cache,
     Call,

@@ -13,7 +13,7 @@ from archlint.analysis.replication.counts import copies_of, replication_of
 from archlint.analysis.settings.protocols import HasMeasures
 from archlint.analysis.technology import does, served_at
 from archlint.analysis.values import Unknown
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import NONE, Cache, Call, Component, Datastore, Element, stated
 
 Kind: TypeAlias = Literal["replicas", "copy", "cache", "projection"]

@@ -22,7 +22,7 @@ from archlint.analysis.requests.paths import passed_by, with_callers
 from archlint.analysis.requests.standbys import failover_controllers, failover_targets
 from archlint.analysis.requests.units import NO_FLOW, Unit, causes_of, may_make, restriction_of, units_of
 from archlint.analysis.usage.survivors import guests_of, lost_shards
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Broker, Call, Component, Consume, Dependency, Flow, Send, Service, given
 
 

@@ -12,7 +12,7 @@ from archlint.analysis.cascades.workers import start_of
 from archlint.analysis.formulas.closures.bits import Bits
 from archlint.analysis.formulas.closures.widest import Closures, Edges
 from archlint.analysis.requests.paths import Entry, alternatives
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, Flow
 
 _Node: TypeAlias = Component | StaleCacheFallback

@@ -42,7 +42,7 @@ from archlint.analysis.load.overload.mitigations import readers_hold_back, sheds
 from archlint.analysis.load.rates.propagation import Amount, RunningSum
 from archlint.analysis.technology import receivers, served_at
 from archlint.analysis.values import Known
-from archlint.records import dataclass, field, replace
+from archlint.common.records import dataclass, field, replace
 from archlint.system.elements import NONE, Cache, Call, Component, Service, Topic, stated
 
 ROUNDS = 200

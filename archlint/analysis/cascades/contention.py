@@ -37,7 +37,7 @@ from archlint.analysis.timing.proxies import longest_wait
 from archlint.analysis.timing.retry_policy import request_limit_on
 from archlint.analysis.timing.usual_times import usual_time
 from archlint.analysis.values import Known
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import (
     Cache,
     Call,

@@ -22,7 +22,7 @@ from archlint.analysis.timing.proxies import default_wait
 from archlint.analysis.timing.retry_policy import path_limit, request_limit, try_limit
 from archlint.analysis.timing.slow_targets import rounds, time_waited
 from archlint.analysis.values import Known
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 from archlint.system.elements import Cache, Call, Component, Dependency, Flow, Topic, given, works
 
 if TYPE_CHECKING:

@@ -13,7 +13,7 @@ from archlint.analysis.requests.units import request_makes
 from archlint.analysis.timing.balancers import Balancer, balancer_of
 from archlint.analysis.timing.proxies import passes_on
 from archlint.analysis.values import Known
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Call, Component, Flow
 
 NOTICEABLE = 0.01

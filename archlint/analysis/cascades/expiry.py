@@ -15,7 +15,7 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.requests.paths import Entry
 from archlint.analysis.timing.proxies import annotated_wait, longest_wait
 from archlint.analysis.timing.retry_policy import given_up_after, request_limit
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Call, Client, Component, Flow
 
 

@@ -14,7 +14,7 @@ from archlint.analysis.load.rates.propagation import NOTHING, Amount, RunningSum
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.usage.capacities import Amounts, capacity_usages
 from archlint.analysis.values import Known
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 from archlint.system.elements import Cache, Call, Component, Datastore
 
 

@@ -18,7 +18,7 @@ from archlint.analysis.load.rates.pace import is_off_peak
 from archlint.analysis.load.rates.propagation import Amount, Solution, solve
 from archlint.analysis.requests.paths import alternatives, with_callers
 from archlint.analysis.requests.standbys import failover_targets
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Cache, Call, Component, Service, System
 
 if TYPE_CHECKING:

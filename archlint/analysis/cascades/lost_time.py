@@ -17,7 +17,7 @@ from archlint.analysis.availability.parts import Brief, Copies, Failing, Leader,
 from archlint.analysis.cascades.stopping import Element, SharedFate
 from archlint.analysis.formulas.reliability import redundant
 from archlint.analysis.replication.recovery import failover_time
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Broker, Component, given, stated
 
 if TYPE_CHECKING:

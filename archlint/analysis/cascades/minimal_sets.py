@@ -35,7 +35,7 @@ from archlint.analysis.requests.covers import cache_missed_before
 from archlint.analysis.requests.graph import reach
 from archlint.analysis.requests.paths import Entry, share_of
 from archlint.analysis.requests.standbys import failover_targets
-from archlint.records import NamedTuple, dataclass, replace
+from archlint.common.records import NamedTuple, dataclass, replace
 from archlint.system.elements import Cache, Component, Flow, Outside, stated
 
 if TYPE_CHECKING:

@@ -24,7 +24,7 @@ from archlint.analysis.requests.units import are_apart
 from archlint.analysis.timing.retry_policy import request_limit_on
 from archlint.analysis.timing.usual_times import slot_time_field, time_by_operations, usual_time
 from archlint.analysis.values import Known
-from archlint.records import dataclass, field, replace
+from archlint.common.records import dataclass, field, replace
 from archlint.system.elements import Call, Component, Service, is_stated, present, stated
 
 Route: TypeAlias = tuple[Call, Component]

@@ -11,7 +11,7 @@ from archlint.analysis.cascades.loss import Loss, OutageModel, use_after
 from archlint.analysis.cascades.shifted_load import offered, shifted
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.usage.capacities import Amounts
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Cache, Call, Component
 
 

@@ -22,7 +22,7 @@ from archlint.analysis.load.connections.poolers import keeps_sessions, server_po
 from archlint.analysis.technology import served_at
 from archlint.analysis.timing.retry_policy import request_limit_on
 from archlint.analysis.usage.connections import connections_held, connects_on_demand
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Call, Component, Datastore, present, stated
 
 

@@ -21,7 +21,7 @@ from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.technology import with_capacity
 from archlint.analysis.usage.capacities import peak_usages
 from archlint.analysis.values import Derived, Known, Unknown, combine
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Cache, Component, Datastore, Service, stated
 
 MUCH = 4.0

@@ -20,7 +20,7 @@ from archlint.analysis.formulas.closures.widest import Closures
 from archlint.analysis.formulas.requirements import Group
 from archlint.analysis.replication.leaders import StoreLeader
 from archlint.analysis.requests.paths import Entry, passed_by
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, Flow
 
 if TYPE_CHECKING:

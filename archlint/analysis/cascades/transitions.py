@@ -16,7 +16,7 @@ from archlint.analysis.timing.proxies import has_standby, standbys
 from archlint.analysis.usage.consumers import consumer_usage, first_in_group
 from archlint.analysis.usage.resources import Shortage, before_and_after, usages
 from archlint.analysis.values import Known
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Caller, Component, Dependency, Service, stated
 
 if TYPE_CHECKING:

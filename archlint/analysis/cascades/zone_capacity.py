@@ -7,7 +7,7 @@ from archlint.analysis.load.instances import greatest
 from archlint.analysis.usage.model import Usage
 from archlint.analysis.usage.survivors import LARGEST_ZONE, survivors
 from archlint.analysis.values import Known
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Service, stated
 
 

@@ -11,7 +11,7 @@ from archlint.analysis.costs.machines import SPOT, Count, with_licence
 from archlint.analysis.costs.tariff import Tariff, source_of
 from archlint.analysis.values import Unknown
 from archlint.knowledge.planning.price import word_of
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import stated
 
 if TYPE_CHECKING:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from math import fsum
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Component
 
 

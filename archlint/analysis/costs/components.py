@@ -15,7 +15,7 @@ from archlint.analysis.costs.tariff import Tariff, named_machine, tariff_of
 from archlint.analysis.costs.usage import kept_ready, usage_charges, usage_prices
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.technology import server_of, slug_of
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import NONE, Client, Component, External, Job, System, Topic, stated
 
 if TYPE_CHECKING:

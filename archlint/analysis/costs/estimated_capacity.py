@@ -8,7 +8,7 @@ from archlint.analysis.limits.measures.topics import Inflow
 from archlint.analysis.load.instances import greatest, replication_factor, states_only_machines
 from archlint.analysis.technology import behaves, logical_stores, running, runs, server_of
 from archlint.analysis.values import Known
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Broker, Component, stated
 
 if TYPE_CHECKING:

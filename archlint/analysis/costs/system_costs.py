@@ -19,10 +19,10 @@ from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.values import Known
 from archlint.knowledge.planning.regions import regions
 from archlint.manifest.field_paths import key_route
-from archlint.phrases import listed_names
-from archlint.records import dataclass
+from archlint.common.phrases import listed_names
+from archlint.common.records import dataclass
 from archlint.system.elements import Component, Flow, System
-from archlint.time_units import MONTH
+from archlint.common.time_units import MONTH
 
 if TYPE_CHECKING:
     from archlint.analysis.costs.flows import FlowShares

@@ -11,7 +11,7 @@ from archlint.analysis.technology import running
 from archlint.knowledge.parsing import rows_of
 from archlint.knowledge.planning.price import word_of
 from archlint.knowledge.planning.regions import factor_of
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Component, stated
 
 if TYPE_CHECKING:

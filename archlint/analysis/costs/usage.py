@@ -19,7 +19,7 @@ from archlint.analysis.technology import runs
 from archlint.analysis.values import Known, Unknown
 from archlint.renamed_parameters import old_keyword
 from archlint.system.elements import Broker, Cache, Component, Datastore, given, stated
-from archlint.time_units import MONTH
+from archlint.common.time_units import MONTH
 
 if TYPE_CHECKING:
     from archlint.knowledge.planning.price import Price

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from archlint.analysis.protections.model import Shortfall
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Call, Caller, Component, Consume, Flow, Publish
 
 

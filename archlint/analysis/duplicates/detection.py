@@ -53,7 +53,7 @@ from archlint.analysis.protections.model import Protection, Shortfall
 from archlint.analysis.requests.kinds import consumes_causing, fan_out_of
 from archlint.analysis.values import Unknown
 from archlint.manifest.absent import NotApplicable
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import NONE, Call, Consume, Job, Service, given, stated
 
 _SHORTEST_TASK = 300.0

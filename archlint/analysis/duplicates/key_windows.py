@@ -30,7 +30,7 @@ from archlint.analysis.timing.retries import key_of, redelivery
 from archlint.analysis.timing.retry_policy import longest_waits
 from archlint.analysis.values import Unknown
 from archlint.manifest.units import format_duration
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import NONE, Call, Caller, Consume, External, Flow, Publish, given, present, stated
 
 if TYPE_CHECKING:

@@ -8,7 +8,7 @@ from archlint.analysis.primitives.effects import publishes_of_message
 from archlint.analysis.primitives.repeats import consumes_behind
 from archlint.analysis.primitives.unsafe_writes import exposed_effects_of, has_only_safe_effects
 from archlint.analysis.values import unless_undecided
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Consume, stated
 
 

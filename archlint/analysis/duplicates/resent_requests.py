@@ -20,7 +20,7 @@ from archlint.analysis.protections.model import Protection, Shortfall
 from archlint.analysis.requests.links import Link, link_of, links_from
 from archlint.analysis.requests.units import Step, Unit, may_make, starts_of, units_of
 from archlint.analysis.timing.retry_policy import AMBIGUOUS
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import (
     NONE,
     Call,

@@ -11,7 +11,7 @@ from itertools import accumulate
 from operator import mul
 from typing import TYPE_CHECKING
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 if TYPE_CHECKING:
     from archlint.analysis.formulas.diagram import Compiled

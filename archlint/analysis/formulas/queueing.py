@@ -16,7 +16,7 @@ from __future__ import annotations
 import math
 from functools import lru_cache
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 MOST_SERVERS = 10**15
 """Above this number, a float cannot tell n servers from n + 1."""

@@ -6,7 +6,7 @@ from collections.abc import Callable, Hashable, Iterator, Sequence
 from typing import Generic, TypeVar
 
 from archlint.analysis.formulas.requirements import Group, Requirements
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 N = TypeVar("N", bound=Hashable)
 

@@ -13,7 +13,7 @@ from operator import and_
 from typing import Generic, TypeVar
 
 from archlint.analysis.formulas.graph import Graph, postorder, strongly_connected_components
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 N = TypeVar("N", bound=Hashable)
 

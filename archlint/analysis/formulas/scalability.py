@@ -14,7 +14,7 @@ import math
 from collections.abc import Iterable, Sequence
 from typing import TypeAlias
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 MOST = 10**15
 """The most instances. Above it, a float cannot tell n from n + 1, and a peak counts as no peak."""

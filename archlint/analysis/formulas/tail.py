@@ -14,7 +14,7 @@ from collections.abc import Sequence
 
 from archlint.analysis.formulas.reliability import at_least_of
 from archlint.analysis.memo import once
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Call, Element, stated
 
 NAMES = {"p50": 0.5, "p90": 0.9, "p95": 0.95, "p99": 0.99, "p999": 0.999}

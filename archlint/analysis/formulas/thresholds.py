@@ -6,7 +6,7 @@ import math
 from collections.abc import Callable, Iterator, Sequence
 from functools import lru_cache
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 TOLERANCE = 1e-9
 """A value that is over a limit by less than this share is at the limit: the excess is rounding error."""

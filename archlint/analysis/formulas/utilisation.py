@@ -6,7 +6,7 @@ import math
 
 from archlint.analysis.formulas.queueing import MOST_SERVERS, MMc
 from archlint.analysis.formulas.thresholds import exceeds, fewest
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 BUSY = 0.7
 """Above this utilisation waits grow fast: M/M/1 waits 2.3 service times. Used if no SLO limits waits."""

@@ -16,7 +16,7 @@ from collections.abc import Sequence
 from functools import lru_cache
 from operator import mul
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 STEPS = 300
 """The most terms of the series. It then resolves times that differ by about 1/STEPS of the budget."""

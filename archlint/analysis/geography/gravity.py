@@ -22,7 +22,7 @@ from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import served_at
 from archlint.analysis.values import Known
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import (
     NONE,
     Call,
@@ -36,7 +36,7 @@ from archlint.system.elements import (
     given,
     stated,
 )
-from archlint.time_units import MONTH
+from archlint.common.time_units import MONTH
 
 GB = 1e9
 

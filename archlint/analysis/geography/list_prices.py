@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.memo import once
 from archlint.analysis.technology import technology_of
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import stated
 
 if TYPE_CHECKING:

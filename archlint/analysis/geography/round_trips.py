@@ -12,7 +12,7 @@ from archlint.analysis.requests.objectives import LatencyLimit, limits_of
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.values import Unknown
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Call, Element, External, Service, stated
 
 _NO_LINK = Unknown("topology.links")

@@ -19,7 +19,7 @@ from archlint.analysis.load.rates.traffic import TrafficMap
 from archlint.analysis.machines import is_managed
 from archlint.analysis.technology import does, known_technology, served_at
 from archlint.analysis.values import Known, Unknown
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import (
     Cache,
     Call,

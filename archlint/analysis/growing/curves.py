@@ -10,7 +10,7 @@ from collections.abc import Iterable, Sequence
 
 from archlint.analysis.formulas.polyline import Polyline
 from archlint.analysis.load.rates.propagation import READ, WRITE, Amount, RunningSum
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 PARTS = ("total", "reads", "writes")
 

@@ -6,7 +6,7 @@ import math
 from collections.abc import Callable, Iterable, Mapping
 
 from archlint.analysis.load.rates.propagation import Amount
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Component
 
 FIRST = 1e-6

@@ -22,7 +22,7 @@ from archlint.analysis.load.rates.propagation import (
 )
 from archlint.analysis.load.rates.traffic import TrafficMap
 from archlint.manifest.load_multiplier import LoadMultiplier
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Component
 
 

@@ -40,7 +40,7 @@ from archlint.analysis.timing.usual_times import usual_time
 from archlint.analysis.usage.consumers import busiest_share, usage_while_up
 from archlint.analysis.usage.survivors import LARGEST_ZONE
 from archlint.analysis.values import Known
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Cache, Component, Consume, Datastore, Element, Service, Topic, stated
 
 Missing = Literal["key", "key alone", "largest", "share", "time", "rate", "size", "writes"]

@@ -11,7 +11,7 @@ from archlint.analysis.limits.key_ceilings import lanes_of_keys
 from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.load.partitions.hot_keys import hot_key
 from archlint.analysis.usage.capacities import usages_of_mix
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, Element
 
 

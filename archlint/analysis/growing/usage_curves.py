@@ -13,7 +13,7 @@ from archlint.analysis.growing.growing_analyses import GrowingAnalyses
 from archlint.analysis.usage.model import Growth, Usage
 from archlint.analysis.usage.resources import after_loss, at_multiple, usages
 from archlint.analysis.usage.survivors import LARGEST_ZONE, Scenario, survivors
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Component
 
 LEAST = 0.001

@@ -9,7 +9,7 @@ from archlint.analysis.limits.figures import HasLoad, Term
 from archlint.analysis.limits.growth import Growth, growth_of
 from archlint.analysis.load.instances import greatest, surge
 from archlint.analysis.values import Known, Unknown
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, stated
 
 NEAR = 0.8

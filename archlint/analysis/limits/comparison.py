@@ -30,7 +30,7 @@ from archlint.analysis.settings.stated_settings import StatedSettings
 from archlint.analysis.technology import known_tier_in, platforms_of, protocols_of, running, server_of, technology_of
 from archlint.analysis.values import Unknown
 from archlint.knowledge.measures import ACCESS_OF_MEASURE, MEASURES
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.renamed_parameters import old_keyword
 from archlint.system.elements import Component, Element, System, stated
 

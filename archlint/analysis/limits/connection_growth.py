@@ -16,7 +16,7 @@ from archlint.analysis.load.instances import rate_of_one, scale
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.technology import server_of
 from archlint.analysis.values import Known
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Call, Component, Service
 
 if TYPE_CHECKING:

@@ -23,7 +23,7 @@ from archlint.analysis.requests.kinds import stages
 from archlint.analysis.technology import behaves, known_technology, logical_stores, server_of
 from archlint.analysis.timing.proxies import standbys
 from archlint.analysis.values import Known, Unknown
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import (
     NONE,
     Cache,

@@ -11,7 +11,7 @@ from archlint.analysis.settings.configuration import flag, time
 from archlint.analysis.settings.protocols import HasMeasures
 from archlint.analysis.technology import does, known_technology
 from archlint.analysis.values import Unknown
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import NONE, Component, stated
 
 SAVE = "3600 1 300 100 60 10000"

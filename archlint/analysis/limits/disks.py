@@ -8,9 +8,9 @@ from archlint.analysis.replication.counts import replication_of
 from archlint.analysis.settings.meanings import bytes_in, seconds_in, setting_for, switch_for
 from archlint.analysis.technology import does
 from archlint.analysis.values import Known, Unknown
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Component, Datastore, stated
-from archlint.time_units import MONTH
+from archlint.common.time_units import MONTH
 
 
 @dataclass(frozen=True, slots=True)

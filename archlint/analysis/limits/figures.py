@@ -15,7 +15,7 @@ from archlint.analysis.formulas.thresholds import quotient
 from archlint.analysis.load.instances import greatest, instances_field
 from archlint.analysis.settings.protocols import HasSettings
 from archlint.analysis.values import Unknown
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import stated
 
 if TYPE_CHECKING:

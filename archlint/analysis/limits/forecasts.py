@@ -6,9 +6,9 @@ import datetime
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.growth import after, figures_date, month_name
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import Component
-from archlint.time_units import MONTH
+from archlint.common.time_units import MONTH
 
 MAX_DATED_YEARS = 2
 """A growth rate rarely holds for longer, so a later forecast gets no date."""

@@ -7,9 +7,9 @@ import math
 
 from archlint.analysis.load.partition_keys import key_of
 from archlint.analysis.values import Unknown
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import NONE, Component, Datastore, stated
-from archlint.time_units import MONTH
+from archlint.common.time_units import MONTH
 
 SOON = 3.0
 """Months. A limit that is reached later than this is less urgent than one that fails today."""

@@ -10,7 +10,7 @@ from archlint.analysis.limits.partitioned_logs import SettingValue, copies, is_c
 from archlint.analysis.limits.retention import LOCAL, configured_retention, retention_of
 from archlint.analysis.load.partitions.busiest_units import busiest_unit
 from archlint.analysis.values import Known, Unknown
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import Topic
 
 if TYPE_CHECKING:

@@ -23,7 +23,7 @@ from archlint.analysis.load.partitions.lanes import Lane, LaneAccess, lanes_of
 from archlint.analysis.load.partitions.row_locks import may_have_many_rows, row_lane
 from archlint.analysis.technology import keeps_objects, mode_of
 from archlint.analysis.usage.consumers import share_of_other_keys
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import NONE, Component, Datastore, Topic, stated
 
 OF_A_NODE = ("read_rate_per_node", "write_rate_per_node")

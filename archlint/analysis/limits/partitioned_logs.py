@@ -12,7 +12,7 @@ from archlint.analysis.load.instances import greatest, zones
 from archlint.analysis.settings.protocols import HasKnowledge, HasMeasures, HasSettings
 from archlint.analysis.technology import does, running, runs, technology_of, tier_in
 from archlint.analysis.values import Known, Unknown
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import NONE, Broker, Component, Element, Publish, Topic, given, stated
 
 if TYPE_CHECKING:

@@ -6,7 +6,7 @@ import math
 from typing import TYPE_CHECKING
 
 from archlint.analysis.technology import may_have_limits
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import Component
 
 if TYPE_CHECKING:

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from archlint.analysis.limits.stated_limits import Bound, limit_from_instance_memory
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 if TYPE_CHECKING:
     from archlint.analysis.limits.figures import Subject

@@ -12,7 +12,7 @@ from archlint.analysis.limits.measures.calls import CALL_MEASURES
 from archlint.analysis.limits.measures.table import MEASURE_FUNCTIONS
 from archlint.analysis.limits.stated_limits import Bound
 from archlint.knowledge.measures import MEASURES, UNITS
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 if TYPE_CHECKING:
     from archlint.knowledge.technology import Limit, Setting, Technology

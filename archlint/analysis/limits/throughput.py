@@ -23,7 +23,7 @@ from archlint.analysis.load.topics.inflow import TopicInflow
 from archlint.analysis.technology import receivers
 from archlint.analysis.values import Known
 from archlint.knowledge.measures import MEASURES
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Broker, Component, Consume, Topic, stated
 
 _OF_CONNECTIONS_AND_POLLS = ("connection_rate", "partition_read_calls")

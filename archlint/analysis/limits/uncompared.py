@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from archlint.analysis.limits.figures import Figure
 from archlint.analysis.limits.growth import WITH_LOAD
 from archlint.analysis.settings.configuration import named_setting
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, Datastore, External, stated
 
 if TYPE_CHECKING:

@@ -11,7 +11,7 @@ from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.technology import behaves, platforms_of, running
 from archlint.analysis.values import Known, Unknown
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 from archlint.system.elements import Call, Component, Consume, Topic, stated
 
 if TYPE_CHECKING:

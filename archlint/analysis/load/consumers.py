@@ -29,8 +29,8 @@ from archlint.analysis.technology import behaves, is_home_made, is_log, mode_of
 from archlint.analysis.timing.usual_times import Batch, time_in_calls, usual_time
 from archlint.analysis.values import Derived, Known, Unknown, combine
 from archlint.manifest.units import format_quantity
-from archlint.phrases import counted
-from archlint.records import NamedTuple, dataclass, replace
+from archlint.common.phrases import counted
+from archlint.common.records import NamedTuple, dataclass, replace
 from archlint.system.elements import Component, Consume, Topic, stated
 
 MOST_RUNS_PER_SHARD = 10

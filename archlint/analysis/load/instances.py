@@ -12,7 +12,7 @@ from archlint.analysis.settings.meanings import counts_for
 from archlint.analysis.technology import behaves
 from archlint.analysis.timing.proxies import has_standby
 from archlint.analysis.values import Known, Unknown
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import (
     NONE,
     Broker,

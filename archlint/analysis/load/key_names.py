@@ -6,10 +6,10 @@ import re
 from functools import lru_cache
 from typing import Literal
 
-from archlint.name_words import words_of_name
-from archlint.records import NamedTuple
+from archlint.common.name_words import words_of_name
+from archlint.common.records import NamedTuple
 from archlint.system.elements import NONE, stated
-from archlint.time_units import DAY, HOUR, MINUTE, WEEK
+from archlint.common.time_units import DAY, HOUR, MINUTE, WEEK
 
 PartKind = Literal["id", "category", "sequence", "period", "salt"]
 

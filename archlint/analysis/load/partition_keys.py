@@ -13,7 +13,7 @@ from archlint.analysis.memo import once
 from archlint.analysis.protections.model import Shortfall
 from archlint.analysis.settings.meanings import counts_for
 from archlint.analysis.technology import behaves, keeps_objects, known_technology, served_at
-from archlint.records import NamedTuple, dataclass
+from archlint.common.records import NamedTuple, dataclass
 from archlint.system.elements import Component, Datastore, present, stated
 
 if TYPE_CHECKING:

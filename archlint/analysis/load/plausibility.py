@@ -12,7 +12,7 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.protections import ceilings as gaps
 from archlint.analysis.protections.model import Shortfall
 from archlint.manifest.units import format_duration, format_quantity
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import stated
 
 ROUNDING = 0.9

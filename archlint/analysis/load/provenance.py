@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from archlint.analysis.memo import once
 from archlint.manifest.text.short_forms import COMPONENTS
 from archlint.manifest.text.tree import ABSENT, value_at
-from archlint.phrases import listed
+from archlint.common.phrases import listed
 from archlint.system.elements import Element, Path, System
 
 if TYPE_CHECKING:

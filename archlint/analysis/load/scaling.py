@@ -9,7 +9,7 @@ from archlint.analysis.formulas.scalability import Fit, Usl, fit
 from archlint.analysis.formulas.thresholds import fewest
 from archlint.analysis.load.instances import placement, rate_of_one, zones
 from archlint.analysis.values import Known, Unknown
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Component, Service, given, stated
 
 NOISE = 0.05

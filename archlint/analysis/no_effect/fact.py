@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.no_effect.written import values_at
 from archlint.manifest.text.tree import value_at
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import Call, Component, Element, Flow, Path
 from archlint.system.references import Directory
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import Element
 
 KEEP_ONE = "Keep the value that matches production, and remove the other."

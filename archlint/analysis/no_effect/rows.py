@@ -14,7 +14,7 @@ from archlint.analysis.no_effect.written import is_handwritten, values_at
 from archlint.knowledge.parsing import rows_of
 from archlint.manifest.field_paths import key_route
 from archlint.manifest.text.tree import value_at
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import NONE, Element, Path, System
 from archlint.system.mentions import section_entries
 

@@ -10,7 +10,7 @@ from archlint.analysis.memo import once
 from archlint.fix import Remedy, manual_step
 from archlint.knowledge.parsing import rows_of
 from archlint.manifest.field_paths import key_route
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Component, Element, System, stated
 from archlint.system.sections import AlarmEntry
 

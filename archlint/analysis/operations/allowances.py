@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from archlint.analysis.availability.downtime import Budget
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Flow
-from archlint.time_units import THIRTY_DAYS
+from archlint.common.time_units import THIRTY_DAYS
 
 
 @dataclass(frozen=True, slots=True)

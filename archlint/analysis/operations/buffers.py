@@ -14,7 +14,7 @@ from archlint.analysis.settings import configuration
 from archlint.analysis.settings.meanings import bytes_in, seconds_in, setting_for
 from archlint.analysis.technology import behaves, does, runs
 from archlint.analysis.values import Derived, Known, Unknown
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Call, Component, Datastore, Publish, Send, System, Topic, stated
 
 if TYPE_CHECKING:

@@ -15,7 +15,7 @@ from archlint.analysis.replication.failover import fails_over_within_region, has
 from archlint.analysis.replication.recovery import failover_time, node_failover_time, response_time
 from archlint.analysis.replication.rotation import dead_share, is_unprobed, removal_of
 from archlint.analysis.requests.standbys import failover_controllers, failover_targets
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Component, Flow, stated
 
 

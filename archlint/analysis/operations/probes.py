@@ -11,9 +11,9 @@ from archlint.analysis.replication.rotation import probes_of as probes_of
 from archlint.analysis.replication.rotation import removing_probes as removing_probes
 from archlint.analysis.settings.meanings import seconds_in, settings_for
 from archlint.analysis.values import Known, Unknown
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Component, stated
-from archlint.time_units import MONTH
+from archlint.common.time_units import MONTH
 
 INTERVAL, FAILURES, TIMEOUT = 10.0, 3, 1.0
 """What Kubernetes does where a probe states nothing: every 10s, three failures in a row, 1s each."""

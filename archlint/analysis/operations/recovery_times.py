@@ -12,7 +12,7 @@ from archlint.analysis.operations.backups import returns_without_restore
 from archlint.analysis.replication.failover import fails_over_within_region
 from archlint.analysis.replication.recovery import WITHIN_REGION, restore_time
 from archlint.analysis.technology import behaves, does
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Component, Datastore, External, Network, System, stated
 
 if TYPE_CHECKING:

@@ -10,7 +10,7 @@ from archlint.analysis.operations.buffers import length_of
 from archlint.analysis.operations.derived_data import fills_again
 from archlint.analysis.settings.meanings import bytes_in, setting_for
 from archlint.analysis.values import Known, Unknown
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Broker, Cache, Component, Datastore, Topic, stated
 
 if TYPE_CHECKING:

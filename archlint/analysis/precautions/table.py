@@ -10,7 +10,7 @@ from typing import cast
 from archlint.fix import UNSPECIFIED, Harm, Precaution
 from archlint.knowledge.parsing import rows_of
 from archlint.manifest.field_paths import first_key
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 ANY = "*"
 UNSET = "unset"

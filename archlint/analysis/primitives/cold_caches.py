@@ -22,7 +22,7 @@ from archlint.analysis.settings.configuration import flag, named_setting
 from archlint.analysis.technology import does, mode_of, runs, with_capacity
 from archlint.analysis.usage.capacities import limit_shares, rate_of
 from archlint.analysis.values import Known, Unknown
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import NONE, Cache, Component, Datastore, External, Service, stated
 
 FLUSH = "a full flush"

@@ -9,7 +9,7 @@ from archlint.analysis.protections.duplicates import NO_JOINT_COMMIT
 from archlint.analysis.protections.model import Shortfall
 from archlint.analysis.requests.units import accompanies
 from archlint.analysis.technology import behaves, behind_pooler, is_search_index, keeps_objects, served_at, slug_of
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.system.elements import NONE, Cache, Call, Component, Datastore, Transaction, stated
 
 _ATOMIC = ("local", "2pc")

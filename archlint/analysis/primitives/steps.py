@@ -9,7 +9,7 @@ from typing import Any
 from archlint.analysis.primitives.unsafe_writes import causes_only_unsafe_writes, writes_unsafely
 from archlint.analysis.timing.retry_policy import attempts, has_deadline, retries_timeouts, try_limit
 from archlint.analysis.values import Known
-from archlint.name_words import words_of_name
+from archlint.common.name_words import words_of_name
 from archlint.system.elements import (
     NONE,
     Call,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from enum import Enum
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 class Condition(Enum):

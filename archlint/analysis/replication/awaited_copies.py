@@ -11,7 +11,7 @@ from archlint.analysis.replication.counts import replication_of
 from archlint.analysis.replication.failover import has_two_failovers, is_automatic
 from archlint.analysis.replication.members import replication_mode
 from archlint.analysis.technology import behaves, known_technology, mode_of, runs
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Component, stated
 
 STRICT_MODE = "synchronous_mode_strict"

@@ -18,7 +18,7 @@ from archlint.analysis.replication.members import (
 from archlint.analysis.technology import behaves, mode_of, runs, served_at
 from archlint.analysis.timing.proxies import standbys
 from archlint.analysis.values import Basis, Known, Unknown
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Broker, Cache, Component, Datastore, Network, given, present, stated
 
 LEAST_THAT_ELECT = 3

@@ -5,7 +5,7 @@ from __future__ import annotations
 from archlint.analysis.load.connections.callers import calls_to, reads_from
 from archlint.analysis.replication.redundancy import Redundancy
 from archlint.analysis.values import Known, Unknown
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Cache, Component, Datastore, Dependency, stated
 
 _READS_FROM_COPIES = ("replicas", "any")

@@ -17,7 +17,7 @@ from archlint.analysis.technology import (
 )
 from archlint.analysis.values import Known, Unknown
 from archlint.knowledge.catalogue import Catalogue
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Component, Topic, present, stated
 
 if TYPE_CHECKING:

@@ -12,7 +12,7 @@ from archlint.analysis.replication.redundancy import redundancy
 from archlint.analysis.requests.covers import cover_of_failover
 from archlint.analysis.technology import logical_stores
 from archlint.analysis.values import Known, assumed
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Broker, Component, Datastore, System, stated
 
 RESPONSE = ("monitoring.detection", "response.acknowledge", "response.mitigate")

@@ -38,7 +38,7 @@ from archlint.analysis.settings.switches import switched_off
 from archlint.analysis.technology import behaves
 from archlint.analysis.timing.proxies import has_standby
 from archlint.analysis.values import Known, Unknown
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import NONE, Broker, Component, Network, Service, Topic, stated
 
 COPIES_OF_A_QUORUM_QUEUE = 3

@@ -10,7 +10,7 @@ from archlint.analysis.replication.failover import spreads_itself
 from archlint.analysis.settings.meanings import defaults_of
 from archlint.analysis.technology import behaves
 from archlint.analysis.timing.balancers import balancer_of, balancers_before, time_waited_for
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Call, Component, Flow, Service, stated, works
 
 

@@ -14,7 +14,7 @@ from archlint.analysis.replication.writes import synchronous_replicas, waits_for
 from archlint.analysis.requests.objectives import Objectives
 from archlint.analysis.technology import served_at
 from archlint.analysis.values import Known, Unknown
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Call, Datastore, given, stated
 
 if TYPE_CHECKING:

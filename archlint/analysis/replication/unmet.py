@@ -11,7 +11,7 @@ from typing import Any
 
 from archlint.analysis.settings.configuration import has_value, named_setting
 from archlint.analysis.technology import behaves, known_technology, runs_itself
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import NONE, Component, Path, Topic, present, stated
 
 _UNREPLICATED: Mapping[Path, str] = {("replication",): NONE}

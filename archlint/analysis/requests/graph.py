@@ -20,7 +20,7 @@ from archlint.analysis.requests.paths import (
     share_of,
 )
 from archlint.analysis.requests.units import request_makes, restriction_of
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.renamed_parameters import old_keyword
 from archlint.system.elements import Cache, Call, Caller, Component, Dependency, Element, Flow, Outside, Publish, System
 from archlint.system.implied_calls import to_broker

@@ -13,7 +13,7 @@ from typing import Literal
 from archlint.analysis.formulas.graph import Graph, cyclic_components
 from archlint.analysis.memo import once
 from archlint.analysis.technology import behaves, slug_of
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import (
     Cache,
     Call,

@@ -10,7 +10,7 @@ from archlint.analysis.requests.graph import Reached, reach
 from archlint.analysis.requests.slo_scope import SloScope, own_flow
 from archlint.analysis.requests.started_work import work_started_by
 from archlint.analysis.requests.units import causes_of, restriction_of
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.renamed_parameters import old_keyword
 from archlint.system.elements import NONE, Call, Caller, Component, Consume, Element, Flow, given, stated
 

@@ -19,7 +19,7 @@ from archlint.analysis.requests.covers import (
 )
 from archlint.analysis.requests.optional_caches import falls_back_to_store
 from archlint.analysis.requests.units import request_makes
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.renamed_parameters import old_keyword
 from archlint.system.elements import (
     Cache,

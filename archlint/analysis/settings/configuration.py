@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from fnmatch import fnmatchcase
 
 from archlint.manifest.field_paths import key_route
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import Element
 
 Value = str | int | float | bool

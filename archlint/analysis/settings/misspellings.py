@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING
 from archlint.analysis.technology import catalogue_of, known_technology, platforms_of, served_at, technology_of
 from archlint.knowledge.generated.known_settings import KEYS
 from archlint.knowledge.keys import plain, spellings
-from archlint.name_words import words_of_name
-from archlint.phrases import common_prefix_length
+from archlint.common.name_words import words_of_name
+from archlint.common.phrases import common_prefix_length
 from archlint.system.elements import Cache, Component, Datastore, Job, Topic
 
 if TYPE_CHECKING:

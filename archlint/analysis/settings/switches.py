@@ -9,7 +9,7 @@ from archlint.analysis.settings.configuration import Setting, has_value
 from archlint.analysis.technology import catalogue_of, known_technology, managed_runner, mode_of, running
 from archlint.fix import Fix, manual_step, quoted_edit
 from archlint.knowledge.conditions import Setting as Deployment
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import Broker, Cache, Component, Datastore, stated
 
 if TYPE_CHECKING:

@@ -11,7 +11,7 @@ from archlint.analysis.memo import once
 from archlint.analysis.settings.meanings import counts_for, defaults_of
 from archlint.analysis.technology import behaves, is_proxy, known_technology
 from archlint.analysis.timing.proxies import has_standby, longest_wait, passes_on
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Call, Component, Flow, Network, Service, stated, works
 
 Failure = Literal["connect", "timeout", "5xx", "reset"]

@@ -19,7 +19,7 @@ from archlint.analysis.formulas.tail import LatencyTerm, Quantiles, leaves, quan
 from archlint.analysis.requests.graph import shared_graph
 from archlint.analysis.requests.kinds import made_together, stages
 from archlint.analysis.timing.steps import DIRECT, DownstreamCalls, Step, Transit, Way
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Call, Caller, Component, Flow
 
 MOST_PARTS = 1000

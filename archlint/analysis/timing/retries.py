@@ -23,7 +23,7 @@ from archlint.analysis.timing.retry_policy import (
     waits,
 )
 from archlint.analysis.values import Derived, Known, Unknown, combine, gather
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Call, Component, Consume, System, Topic, given
 
 

@@ -26,7 +26,7 @@ from archlint.analysis.timing.retry_policy import (
 )
 from archlint.analysis.timing.usual_times import Batch, usual_time
 from archlint.analysis.values import Derived, Known, Unknown, combine
-from archlint.records import NamedTuple, dataclass
+from archlint.common.records import NamedTuple, dataclass
 from archlint.system.elements import Call, Caller, Component, Consume, Service, stated
 from archlint.system.implied_calls import to_broker, to_fallbacks
 

@@ -8,7 +8,7 @@ from functools import cached_property
 from typing import Any, TypeAlias
 
 from archlint.analysis.formulas.tail import LatencyTerm, Quantiles
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Call
 
 EXACT = 30

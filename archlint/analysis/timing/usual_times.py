@@ -9,7 +9,7 @@ from archlint.analysis.formulas.graph import Graph, postorder, strongly_connecte
 from archlint.analysis.memo import once
 from archlint.analysis.requests.kinds import in_sequence
 from archlint.analysis.requests.units import restriction_of
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import Call, Caller, Component, Service, given, stated
 
 

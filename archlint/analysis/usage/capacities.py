@@ -15,7 +15,7 @@ from archlint.analysis.load.topics.inflow import TopicInflow
 from archlint.analysis.usage.model import Usage
 from archlint.analysis.usage.survivors import Scenario, serving_instances, survivors
 from archlint.analysis.values import Known
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Broker, Cache, Component, Datastore, Service, Topic, stated
 
 Amounts: TypeAlias = Callable[[Component], Amount]

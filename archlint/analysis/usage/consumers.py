@@ -31,7 +31,7 @@ from archlint.analysis.technology import is_log
 from archlint.analysis.usage.model import Basis, Usage
 from archlint.analysis.usage.survivors import LARGEST_ZONE, ONE_INSTANCE, InstanceDown, Scenario, ZonesDown, survivors
 from archlint.analysis.values import Known
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Component, Consume, Service, given
 
 if TYPE_CHECKING:

@@ -30,7 +30,7 @@ from archlint.analysis.usage.capacities import Amounts, capacity_usages, limit_s
 from archlint.analysis.usage.consumers import consumer_usage
 from archlint.analysis.usage.resources import held_by_requests
 from archlint.analysis.values import lower_bound_sum
-from archlint.records import NamedTuple, dataclass
+from archlint.common.records import NamedTuple, dataclass
 from archlint.system.elements import Cache, Call, Caller, Component, Consume, Publish, Service, given
 
 _Node: TypeAlias = Consume | Call | Publish | tuple[Component, str | None]

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 
 from archlint.analysis.formulas.thresholds import at_least, exceeds, quotient
 from archlint.analysis.load.instances import Scale
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Consume, Element, Service, stated
 
 

@@ -11,7 +11,7 @@ from archlint.analysis.orchestration import EVERY_HOST
 from archlint.analysis.timing.proxies import standbys
 from archlint.analysis.usage.survivors import guests_of
 from archlint.analysis.values import Known
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import NONE, Component, Job, stated
 
 if TYPE_CHECKING:

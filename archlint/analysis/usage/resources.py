@@ -26,7 +26,7 @@ from archlint.analysis.usage.model import Growth, Usage, fullest
 from archlint.analysis.usage.survivors import Scenario, serving_instances
 from archlint.analysis.values import Known, lower_bound_sum
 from archlint.manifest.absent import present
-from archlint.records import NamedTuple, replace
+from archlint.common.records import NamedTuple, replace
 from archlint.system.elements import Call, Component, Consume, Network, Service, given, stated
 
 if TYPE_CHECKING:

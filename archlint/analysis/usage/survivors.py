@@ -12,7 +12,7 @@ from archlint.analysis.replication.counts import replication_of
 from archlint.analysis.technology import does, logical_stores, runs
 from archlint.analysis.timing.proxies import standbys
 from archlint.analysis.values import Known
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Broker, Cache, Call, Component, Datastore, Network, stated
 
 

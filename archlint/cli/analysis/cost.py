@@ -16,7 +16,7 @@ from archlint.cli.queries import (
     request_of,
 )
 from archlint.cli.reports import ReportingCommand, put_answer
-from archlint.records import replace
+from archlint.common.records import replace
 
 
 @click.command("cost", cls=ReportingCommand)

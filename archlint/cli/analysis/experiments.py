@@ -14,8 +14,8 @@ from archlint.cli.queries import manifests_of, open_workspace, request_of
 from archlint.files.boundary import reject_link_out, root_of, why_outside
 from archlint.files.errors import UsageError
 from archlint.manifest.field_paths import parent_of
-from archlint.phrases import counted
-from archlint.records import replace
+from archlint.common.phrases import counted
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.loading import LoadedWorkspace

@@ -12,8 +12,8 @@ from archlint.cli.queries import answer_exit_code, open_workspace, query_options
 from archlint.cli.reports import ReportingCommand, put
 from archlint.cli.settings import RunSettings
 from archlint.files.errors import UsageError
-from archlint.phrases import did_you_mean
-from archlint.records import replace
+from archlint.common.phrases import did_you_mean
+from archlint.common.records import replace
 
 
 @click.command("graph", cls=ReportingCommand)

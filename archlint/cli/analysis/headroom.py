@@ -12,7 +12,7 @@ from archlint.cli.progress import progress
 from archlint.cli.queries import answer_exit_code, gate_options, open_workspace, query_options, request_of
 from archlint.cli.reports import ReportingCommand, put_answer
 from archlint.engine.configuration.keys import FAIL_LEVELS
-from archlint.records import replace
+from archlint.common.records import replace
 
 _MAX_FACTOR = 1000.0
 

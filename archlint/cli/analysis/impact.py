@@ -12,8 +12,8 @@ from archlint.cli.progress import progress
 from archlint.cli.queries import answer_exit_code, gate_options, open_workspace, query_options, request_of
 from archlint.cli.reports import ReportingCommand, put, put_answer
 from archlint.files.errors import UsageError
-from archlint.phrases import counted, did_you_mean
-from archlint.records import replace
+from archlint.common.phrases import counted, did_you_mean
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses

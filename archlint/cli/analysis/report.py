@@ -11,7 +11,7 @@ from archlint.cli.progress import progress
 from archlint.cli.queries import answer_exit_code, open_workspace, prices_option, query_options, request_of
 from archlint.cli.reports import ReportingCommand, put
 from archlint.cli.settings import RunSettings
-from archlint.records import replace
+from archlint.common.records import replace
 
 
 @click.command("report", cls=ReportingCommand)

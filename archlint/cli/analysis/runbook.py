@@ -14,7 +14,7 @@ from archlint.cli.reports import put
 from archlint.cli.settings import RunSettings
 from archlint.engine import exit_codes
 from archlint.files.errors import UsageError
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses

@@ -14,8 +14,8 @@ from archlint.cli.queries import answer_exit_code, gate_options, open_workspace,
 from archlint.cli.reports import ReportingCommand, put, put_answer
 from archlint.cli.settings import RunSettings
 from archlint.files.errors import UsageError
-from archlint.phrases import listed_names
-from archlint.records import replace
+from archlint.common.phrases import listed_names
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses

@@ -12,7 +12,7 @@ from archlint.editing.fixes import Fixer, Removal
 from archlint.editing.pasting import record_answers
 from archlint.editing.typo_fixes import count_fixable_errors
 from archlint.engine import exit_codes
-from archlint.engine.gate.suppression.spent_ignores import without_spent_ignores
+from archlint.gate.suppression.spent_ignores import without_spent_ignores
 from archlint.engine.linting import load_and_link
 from archlint.engine.registration import load_registry
 from archlint.engine.registry.registry import Registry

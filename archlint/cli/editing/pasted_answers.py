@@ -11,7 +11,7 @@ from archlint.manifest.loading import without_secrets
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Problem
 from archlint.manifest.text.writing import flow
-from archlint.phrases import counted
+from archlint.common.phrases import counted
 
 
 def describe_recording(recording: Recording, questions: Sequence[Question], verb: str) -> Iterator[str]:

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterable
 from urllib.parse import quote, unquote
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _MARK = re.compile(
     r'(?:# |// |\[//\]: # \(|  "x-archlint": ")Written by archlint (\w+)(?: from (\S+))?, checksum (\w{16})(?:\)|",)?'

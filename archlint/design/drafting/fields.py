@@ -10,7 +10,7 @@ from archlint.design.plan import Plan
 from archlint.design.quantities import exact, exact_share, rounded_up, written, written_share
 from archlint.design.workload import GROWTH_MONTHS
 from archlint.knowledge.planning.latency import Latency
-from archlint.phrases import counted
+from archlint.common.phrases import counted
 
 Fields = dict[str, Any]
 

@@ -19,7 +19,7 @@ from archlint.engine.reporting.redaction import may_quote_credentials
 from archlint.engine.running.plain_calls import is_plain_call
 from archlint.files.disk_cache import digest
 from archlint.manifest.loading import Loaded, load_document
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import (
     Component,
     Consume,

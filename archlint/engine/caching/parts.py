@@ -26,8 +26,8 @@ from archlint.engine.reporting.uncompared_ceilings import uncompared_ceilings, u
 from archlint.engine.running.missing_fields import missing_fields
 from archlint.engine.system_checks import all_checks
 from archlint.manifest.text.decoding import decode
-from archlint.notes import Note
-from archlint.records import dataclass
+from archlint.common.notes import Note
+from archlint.common.records import dataclass
 
 if TYPE_CHECKING:
     import datetime

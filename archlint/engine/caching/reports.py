@@ -20,7 +20,7 @@ from archlint.engine.findings.results import (
 )
 from archlint.engine.findings.scope import Scope
 from archlint.engine.findings.sites import Site
-from archlint.engine.gate.snapshots.revision_snapshot import RevisionSnapshot
+from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 from archlint.engine.live.drafting import draft_key
 from archlint.engine.live.drafts import Drafts
 from archlint.engine.live.errors import JoinError
@@ -39,8 +39,8 @@ from archlint.manifest.loading import load
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.decoding import decode
 from archlint.manifest.text.reader import read
-from archlint.notes import Note
-from archlint.records import dataclass
+from archlint.common.notes import Note
+from archlint.common.records import dataclass
 
 if TYPE_CHECKING:
     from archlint.engine.configuration.settings import Settings, SettingsOf
@@ -279,7 +279,7 @@ class ReportCache:
             return None
         if revision is None:
             return self._rebuild_report(cached, self._sources)
-        from archlint.engine.gate.context import input_for_base
+        from archlint.gate.context import input_for_base
 
         request, sources = input_for_base(revision, self._sources, self._request)
         # If the revision does not have a drafted file, as when git ignores it, the comparison must run and report that.

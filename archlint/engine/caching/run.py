@@ -21,7 +21,7 @@ from archlint.engine.trials import link_files
 from archlint.files.disk_cache import Store, digest, open_store
 from archlint.files.log import debug
 from archlint.manifest.loading import Loaded, load_document
-from archlint.records import replace
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.configuration.settings import SettingsOf

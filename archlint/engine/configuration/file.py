@@ -14,7 +14,7 @@ from archlint.files.errors import UsageError
 from archlint.files.paths import with_slashes
 from archlint.files.tree import DISK
 from archlint.manifest.text.problems import Path, Place, Problem
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 if TYPE_CHECKING:
     from archlint.files.files import Files

@@ -9,8 +9,8 @@ from typing import Any, Literal
 from archlint.engine.configuration.file import Mistake
 from archlint.engine.running.profiles import PROFILES
 from archlint.manifest.text.problems import Path
-from archlint.phrases import did_you_mean
-from archlint.records import dataclass
+from archlint.common.phrases import did_you_mean
+from archlint.common.records import dataclass
 
 Schema = dict[str, Any]
 

@@ -11,7 +11,7 @@ from archlint.files.errors import UsageError
 from archlint.files.files import Files
 from archlint.files.paths import with_slashes
 from archlint.files.tree import DISK
-from archlint.records import replace
+from archlint.common.records import replace
 
 PREFIX = "plugin:"
 _SHIPPED_KEYS = ("rules", "technologies", "prices")

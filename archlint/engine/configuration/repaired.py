@@ -14,7 +14,7 @@ from archlint.engine.registry.registry import Registry
 from archlint.engine.registry.selection import ALL, selector_problem
 from archlint.files.files import Files
 from archlint.manifest.text.decoding import decode_text
-from archlint.records import replace
+from archlint.common.records import replace
 
 _SINGLE_CHOICE_KEYS = ("select", "block", "profile", "fail-on", "baseline", "env")
 _COLLECTION_KEYS = ("ignore", "exclude", "per-file-ignores", "severity", "checks", "roles", "applications")

@@ -6,7 +6,7 @@ import operator
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _CLAUSE = re.compile(r"\s*(==|!=|>=|<=|~=|>|<)\s*(\d+(?:\.\d+)*)\s*\Z")
 _RELEASE = re.compile(r"\d+(?:\.\d+)*")

@@ -19,7 +19,7 @@ from archlint.files.discovery import shown_path
 from archlint.files.errors import UsageError
 from archlint.files.tree import DISK
 from archlint.manifest.text.problems import Path
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.version import VERSION
 
 if TYPE_CHECKING:

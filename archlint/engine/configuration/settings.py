@@ -22,7 +22,7 @@ from archlint.engine.registry.selection import (
 )
 from archlint.files.errors import UsageError
 from archlint.plugin import Check, Options, Severity, given
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 
 DEFAULT_PROFILE = "standard"
 

@@ -7,7 +7,7 @@ from typing import Literal
 
 from archlint.production.blind_spots import OriginsLine
 from archlint.production.cited_code import Protection
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 CodeNoteKind = Literal[
     "changed",

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

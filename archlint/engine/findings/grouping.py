@@ -58,7 +58,7 @@ def _without_subject(text: str, finding: ReportedFinding) -> str:
 
     Prose stays as it is, so that a function named `stream` doesn't change "a bad stream record".
     """
-    from archlint.name_words import words_of_name  # a run without findings doesn't need it
+    from archlint.common.name_words import words_of_name  # a run without findings doesn't need it
 
     # The component at risk may differ from that of the field to change, as a consumer does from its queue.
     _, route_at_risk = finding.subject

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Literal
 
-from archlint.phrases import first_few, listed
-from archlint.records import dataclass
+from archlint.common.phrases import first_few, listed
+from archlint.common.records import dataclass
 
 EditKind = Literal["added", "gone", "renamed", "changed", "replaced"]
 WrittenKind = Literal["changed", "added", "gone", "renamed"]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 PLACEHOLDER = "REASON"
 """The placeholder in the ignore comment that a finding suggests. It does not count as a reason."""

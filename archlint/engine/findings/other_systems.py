@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from archlint.files.discovery import Source
 from archlint.manifest.text.reader import Document
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 EXPORTED = "x-exported"
 """The key under which an export has its date."""

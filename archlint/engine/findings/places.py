@@ -7,7 +7,7 @@ from archlint.manifest.defaults import default_path
 from archlint.manifest.field_paths import FieldPathError, format_route, parse_route, resolve
 from archlint.manifest.text.problems import Place
 from archlint.manifest.text.tree import value_at
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Element, Outside, Path, System
 from archlint.system.suppressions import Ignore
 

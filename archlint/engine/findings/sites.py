@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

@@ -17,7 +17,7 @@ from archlint.engine.running.trial_budget import MIN_TRIAL_COST, TrialBudget
 from archlint.engine.trials import LinkedManifests
 from archlint.files.live_manifests import is_live
 from archlint.plugin import quantity
-from archlint.records import replace
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import AdvisedValue, Report, ReportedAlternative, ReportedFinding

@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 
 from archlint.engine.findings.results import AdvisedValue, ReportedAlternative, ReportedFinding, with_sentence
 from archlint.manifest.field_paths import item_of, parent_of
-from archlint.records import replace
+from archlint.common.records import replace
 
 MAX_NAMED_CHANGES = 3
 """The most changes that the added sentences name."""

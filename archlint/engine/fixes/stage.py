@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.results import Report, ReportedAlternative, ReportedFinding, TriedFix
 from archlint.engine.running.trial_budget import FOR_FIXES, FOR_FIXES_IN_GATE, TrialBudget
 from archlint.files.log import debug, stage
-from archlint.notes import Note
+from archlint.common.notes import Note
 from archlint.plugin import WARNING, Trait
-from archlint.records import replace
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.registry.registry import Registry

@@ -24,7 +24,7 @@ from archlint.manifest.text.reader import Document
 from archlint.manifest.text.tree import TreeCopy, value_at
 from archlint.manifest.validation import compiled
 from archlint.plugin import WARNING
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Element, Path, System
 
 if TYPE_CHECKING:
@@ -107,7 +107,7 @@ class FixTrials:
 
 def _is_worse(finding: ReportedFinding, before: ReportedFinding) -> bool:
     """Return whether the gate would call the finding worse, because the gate will check the applied fix."""
-    from archlint.engine.gate.matching.finding_keys import is_worse_for_gate
+    from archlint.gate.matching.finding_keys import is_worse_for_gate
 
     return is_worse_for_gate(finding, before)
 

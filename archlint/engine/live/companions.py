@@ -10,7 +10,7 @@ from archlint.engine.findings.results import ReportedAlternative, with_sentence
 from archlint.engine.live.fixes import FixSubject
 from archlint.manifest.field_paths import format_route
 from archlint.production.conflicts import Correction, Settings, folded, has_constraints, settings_of
-from archlint.records import replace
+from archlint.common.records import replace
 
 
 def with_companions(

@@ -20,7 +20,7 @@ from archlint.importers.importing import Imported, SourceRequest, import_sources
 from archlint.importers.selection.environments import PRODUCTION
 from archlint.importers.selection.record import Choice
 from archlint.production.programs import image_path
-from archlint.records import replace
+from archlint.common.records import replace
 
 
 def import_comparable(

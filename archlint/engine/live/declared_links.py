@@ -15,7 +15,7 @@ from archlint.manifest.matching import DraftNode, Matching, components_of
 from archlint.manifest.origins import ORIGINS
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
-from archlint.records import replace
+from archlint.common.records import replace
 
 _Components = Mapping[str, tuple[str, dict[str, Any]]]
 """The section and fields of each component, by its name in the manifest."""

@@ -8,7 +8,7 @@ from archlint.engine.live.joining import JoinedManifest
 from archlint.engine.live.links.revision import DraftedLinks
 from archlint.production.identity import Address
 from archlint.production.model import Impact
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import NONE
 
 

@@ -9,13 +9,13 @@ from archlint.engine.findings.results import Doubt, FindingRemark, ReportedFindi
 from archlint.importers.importing import Imported
 from archlint.importers.selection.environments import is_standby, stage_in, words_of
 from archlint.importers.selection.repository import Repository
-from archlint.notes import Note
-from archlint.phrases import first_few
+from archlint.common.notes import Note
+from archlint.common.phrases import first_few
 from archlint.plugin import INFO, WARNING
 from archlint.production.certainty import Guess
 from archlint.production.identity import TERRAFORM, Address
 from archlint.production.parts import Origin, SourceFile
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.build import COMPONENT_SECTIONS
 
 

@@ -20,7 +20,7 @@ from archlint.importers.selection.record import Choice
 from archlint.manifest.layers import FROM
 from archlint.manifest.text.problems import Problem
 from archlint.manifest.text.reader import Document
-from archlint.records import replace
+from archlint.common.records import replace
 
 _NO_FILES_ADVICE = "; `archlint import --help` lists the supported formats, and `archlint init` creates a manifest"
 

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from functools import partial
 from typing import TYPE_CHECKING
 
-from archlint.records import dataclass, field, replace
+from archlint.common.records import dataclass, field, replace
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report

@@ -33,7 +33,7 @@ from archlint.production.inputs import Inputs
 from archlint.production.objects import Object
 from archlint.production.parts import Origin, Part, SourceError, SourceFile
 from archlint.production.resources import Resource
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 _STREAMS = ("kinesis", "dynamodb", "")
 """Technologies of streams that Lambda polls; a stream of other files has none."""

@@ -8,7 +8,7 @@ from functools import cache
 
 from archlint.knowledge.parsing import rows_of
 from archlint.plugin import quantity
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 ANY = "*"
 _MIB = 2**20

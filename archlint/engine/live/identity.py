@@ -13,7 +13,7 @@ from archlint.manifest.names import drafted_flow
 from archlint.production.charts import FORMER_NAMES
 from archlint.production.identity import NOWHERE, Address, Move, trail
 from archlint.production.model import Production
-from archlint.records import replace
+from archlint.common.records import replace
 
 _MAX_MOVES = 10
 _REFERENCE = re.compile(r"([A-Za-z0-9_.-]+)(/[A-Za-z0-9_.-]+)?")

@@ -26,7 +26,7 @@ from archlint.manifest.text.comments import Comment
 from archlint.manifest.text.problems import Path
 from archlint.production.identity import NOWHERE
 from archlint.production.parts import Origin, SourceFile
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.build import COMPONENT_SECTIONS
 from archlint.system.elements import Element, System
 

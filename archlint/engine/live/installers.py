@@ -11,7 +11,7 @@ from collections.abc import Iterable
 from archlint.production.identity import TERRAFORM, Address
 from archlint.production.inputs import Inputs
 from archlint.production.parts import Origin
-from archlint.records import replace
+from archlint.common.records import replace
 
 _BLOCK = re.compile(r"^(module|terraform|inputs|resource|variable|locals|data)\b", re.MULTILINE)
 _MODULE_SOURCE = re.compile(r'\bsource\s*=\s*"([^"]*)"')

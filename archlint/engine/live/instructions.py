@@ -11,7 +11,7 @@ from archlint.engine.findings.fix_steps import FixStep
 from archlint.fix import UNSPECIFIED, Precaution
 from archlint.knowledge.parsing import rows_of
 from archlint.production.parts import Part
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 ADVISED_VALUE = "{value}"
 _MAX_DIGITS = 9

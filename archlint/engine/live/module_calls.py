@@ -16,7 +16,7 @@ from archlint.engine.findings.results import Cause, RelatedPlace, ReportedFindin
 from archlint.engine.live.instructions import is_reached
 from archlint.importers.reading.excerpts import excerpt_with_value
 from archlint.production.parts import Origin, SourceFile
-from archlint.records import replace
+from archlint.common.records import replace
 
 _BLOCK = re.compile(r'^(\w++)[ \t]++"?+([\w-]*+)[^\r\n]*\{', re.MULTILINE)
 _LINE_END = re.compile(r"\r\n|\r|\n")

@@ -10,7 +10,7 @@ from archlint.importers.importing import Imported
 from archlint.manifest.layers import DEPLOYED, FROM
 from archlint.manifest.loading import load_document
 from archlint.manifest.text.reader import Document
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.build import COMPONENT_SECTIONS
 from archlint.system.workspace import link
 

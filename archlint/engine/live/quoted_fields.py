@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 
 @dataclass(frozen=True, slots=True)

@@ -26,7 +26,7 @@ from archlint.engine.system_checks import empty_system, run_file_checks
 from archlint.files.errors import UsageError
 from archlint.manifest.text.public_names import declared_names
 from archlint.production.model import deployed_names
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Element, System
 
 

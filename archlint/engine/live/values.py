@@ -14,7 +14,7 @@ from archlint.manifest.manifest import Manifest
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.tree import ABSENT, value_at
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import stated
 from archlint.system.fields import equal
 from archlint.system.workspace import link

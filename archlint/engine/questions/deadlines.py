@@ -13,7 +13,7 @@ from archlint.analysis.requests.started_work import work_started_by
 from archlint.analysis.values import Known
 from archlint.engine.questions.wording import question_at
 from archlint.knowledge.questions import field_questions
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Consume, System, stated
 
 if TYPE_CHECKING:

@@ -8,7 +8,7 @@ from archlint.engine.questions.example_values import example_at, unit_of
 from archlint.knowledge.questions import EXAMPLE, FieldQuestion
 from archlint.manifest.field_paths import format_route
 from archlint.plugin import quantity, show
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Path, System
 
 _MARGIN = 2

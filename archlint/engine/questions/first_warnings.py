@@ -15,7 +15,7 @@ from archlint.engine.questions.attribution import answers_behind
 from archlint.engine.questions.example_values import unit_of
 from archlint.engine.questions.examples import Stake
 from archlint.plugin import INFO, Check, Trait, quantity
-from archlint.records import replace
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.questions.gaps import CandidateAnswer

@@ -33,7 +33,7 @@ from archlint.manifest.field_paths import FieldPathError, field_keys, first_key,
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.plugin import Check, Trait
-from archlint.records import dataclass, field, replace
+from archlint.common.records import dataclass, field, replace
 from archlint.system.elements import (
     NONE,
     Call,

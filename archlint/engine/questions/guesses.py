@@ -10,7 +10,7 @@ from archlint.engine.questions.wording import question_at, route_pattern, target
 from archlint.knowledge.questions import FieldQuestion, field_questions
 from archlint.manifest.field_paths import format_route
 from archlint.plugin import Finding, given
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Path, System
 
 if TYPE_CHECKING:

@@ -16,8 +16,8 @@ from archlint.engine.questions.wording import question_at
 from archlint.knowledge.questions import FieldQuestion, field_questions
 from archlint.knowledge.words import word_list
 from archlint.manifest.field_paths import format_route
-from archlint.name_words import words_of_name
-from archlint.records import dataclass, replace
+from archlint.common.name_words import words_of_name
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Component, Datastore, Dependency, Job, Service, System, Topic, stated
 
 if TYPE_CHECKING:

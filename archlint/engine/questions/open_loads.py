@@ -10,7 +10,7 @@ from archlint.analysis.memo import once
 from archlint.engine.questions.specific import direct_senders
 from archlint.knowledge.questions import FieldQuestion, field_questions
 from archlint.plugin import Check, show
-from archlint.records import NamedTuple, replace
+from archlint.common.records import NamedTuple, replace
 from archlint.system.elements import Component, Element, Publish, Service, System
 from archlint.system.schedules import schedule_of
 

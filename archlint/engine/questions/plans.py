@@ -9,7 +9,7 @@ from archlint.analysis.technology import may_have_limits, tier_in
 from archlint.engine.questions.wording import question_at
 from archlint.knowledge.questions import FieldQuestion
 from archlint.plugin import Check, Trait, show
-from archlint.records import replace
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses

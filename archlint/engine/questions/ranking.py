@@ -14,9 +14,9 @@ from archlint.engine.findings.results import Question
 from archlint.engine.running.trial_budget import FOR_QUESTIONS, TrialBudget
 from archlint.knowledge.questions import RISKS, joint_questions, ordinary_answers
 from archlint.manifest.field_paths import field_of, item_route, parent_of
-from archlint.phrases import listed
+from archlint.common.phrases import listed
 from archlint.plugin import INFO
-from archlint.records import NamedTuple, replace
+from archlint.common.records import NamedTuple, replace
 
 if TYPE_CHECKING:
     from archlint.engine.questions.gaps import CandidateAnswer, Gaps, MissedFieldQuestion

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.technology import behaves, known_technology, technology_of
 from archlint.knowledge.words import word_list, word_set
-from archlint.name_words import words_of_name
+from archlint.common.name_words import words_of_name
 from archlint.system.elements import Element, Service
 
 if TYPE_CHECKING:

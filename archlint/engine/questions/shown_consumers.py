@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING
 
 from archlint.knowledge.parsing import rows_of
 from archlint.knowledge.words import word_set
-from archlint.name_words import words_of_name
+from archlint.common.name_words import words_of_name
 from archlint.production.identity import KUBERNETES
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Service, Topic
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ from archlint.analysis.technology import catalogue_of, states_technology
 from archlint.engine.questions.wording import question_at
 from archlint.knowledge.questions import FieldQuestion
 from archlint.knowledge.words import word_set
-from archlint.records import NamedTuple, replace
+from archlint.common.records import NamedTuple, replace
 from archlint.system.elements import Component
 
 if TYPE_CHECKING:

@@ -32,7 +32,7 @@ from archlint.manifest.field_paths import format_route
 from archlint.manifest.text.reader import read
 from archlint.manifest.text.tree import TreeCopy
 from archlint.plugin import INFO, WARNING, Check, Severity, Trait
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Call, Component, Consume, Element, External, Job, Path, System, stated
 
 if TYPE_CHECKING:

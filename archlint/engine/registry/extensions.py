@@ -9,12 +9,12 @@ from archlint.engine.findings.results import Fault
 from archlint.engine.registry.schema_problems import JsonSchemaValidator
 from archlint.manifest.loading import Loaded, without_secrets
 from archlint.manifest.text.problems import Path, Problem
-from archlint.records import replace
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.registry.plugins import EntryPoint
     from archlint.engine.registry.registry import Registry
-    from archlint.extension import Extension
+    from archlint.system.extension import Extension
 
 
 def validate_blocks(files: Sequence[Loaded], registry: Registry) -> tuple[list[Loaded], tuple[Fault, ...]]:

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
 from archlint.manifest.fast_path.compiled import MODELS
-from archlint.phrases import did_you_mean
+from archlint.common.phrases import did_you_mean
 
 Plans = tuple[Any, ...]
 """The types that a place may hold, as `manifest.compiled` describes them. The language may allow several."""

@@ -15,7 +15,7 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.version import BUILT_IN, PLUGIN_API
 
 GROUP = "archlint.checks"

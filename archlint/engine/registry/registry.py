@@ -9,10 +9,10 @@ from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES, MANIFEST_ERRORS, ManifestError
 from archlint.engine.findings.results import Fault, Rule
 from archlint.engine.registry.plugins import EntryPoint
-from archlint.extension import Extension
-from archlint.phrases import closest_name
+from archlint.system.extension import Extension
+from archlint.common.phrases import closest_name
 from archlint.plugin import Check
-from archlint.records import dataclass, field, replace
+from archlint.common.records import dataclass, field, replace
 from archlint.version import BUILT_IN
 
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from archlint.engine.findings.manifest_errors import SCHEMA_VIOLATION
 from archlint.manifest.text.problems import On, Path, Problem
-from archlint.phrases import did_you_mean
+from archlint.common.phrases import did_you_mean
 
 if TYPE_CHECKING:
     from jsonschema.protocols import Validator

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES
 from archlint.files.errors import UsageError
 from archlint.plugin import Check
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 if TYPE_CHECKING:
     from archlint.engine.registry.registry import Registry

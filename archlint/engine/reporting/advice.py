@@ -9,10 +9,10 @@ from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import FindingRemark, Report, ReportedFinding, with_remarks
 from archlint.engine.registry.selection import ALL, CORE, best_selector_weight, selector_weight
 from archlint.engine.reporting.causes import recount_findings
-from archlint.notes import SETUP, Note
-from archlint.phrases import listed
+from archlint.common.notes import SETUP, Note
+from archlint.common.phrases import listed
 from archlint.plugin import WARNING, Check, Trait
-from archlint.records import replace
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.configuration.settings import Settings, SettingsOf

@@ -15,7 +15,7 @@ from archlint.manifest.field_paths import format_route, parse_route, resolve
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import ABSENT, leaves, value_at
 from archlint.plugin import NONE, Check, Element, Finding
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Outside
 
 _BUILT_IN_CHECKS = "archlint.checks."

@@ -42,7 +42,7 @@ from archlint.manifest.field_paths import Ordinals, format_route
 from archlint.manifest.loading import Loaded
 from archlint.manifest.text.problems import Place, Problem
 from archlint.plugin import Call, Check, Component, Consume, Element, Finding, Publish, Related, System
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.build import COMPONENT_SECTIONS
 from archlint.system.workspace import Workspace
 

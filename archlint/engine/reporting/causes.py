@@ -14,10 +14,10 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import Cause, FindingRemark, RelatedPlace, ReportedFinding, Summary
 from archlint.manifest.field_paths import field_of, item_of, item_route, route_below
-from archlint.phrases import abridged
+from archlint.common.phrases import abridged
 from archlint.plugin import Broker, Call, Component, Consume, Element, Publish, Severity, Topic
 from archlint.production.identity import KUBERNETES
-from archlint.records import replace
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.findings.places import Located

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from archlint.analysis.operations.settable import can_be_set
 from archlint.analysis.technology import known_technology
 from archlint.fix import Alternative, FieldEdit, Fix, capitalised
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Element, stated
 
 if TYPE_CHECKING:

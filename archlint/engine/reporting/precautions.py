@@ -10,7 +10,7 @@ from archlint.fix import UNSPECIFIED, Alternative, FieldEdit, Precaution, distin
 from archlint.manifest.field_paths import format_route
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import leaves
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, Element
 
 

@@ -15,7 +15,7 @@ from archlint.engine.findings.results import ReportedAlternative, ReportedFindin
 from archlint.engine.reporting.alternatives import has_built_in_fixes
 from archlint.manifest.text.reader import Document
 from archlint.plugin import Check, System
-from archlint.records import replace
+from archlint.common.records import replace
 
 _CREDENTIAL_MARKERS = (
     "://", "pass", "pwd", "pw ", "pw=", "pw:", "secret", "token", "credential", "bearer", "basic ", "sig=", "key=",

@@ -14,7 +14,7 @@ from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import AdvisedValue, ReportedAlternative, ReportedFinding
 from archlint.manifest.field_paths import key_route
 from archlint.plugin import Component, quantity, stated
-from archlint.records import replace
+from archlint.common.records import replace
 
 
 def without_replaced_settings(finding: ReportedFinding, component: Component) -> ReportedFinding:

@@ -6,7 +6,7 @@ from functools import cache
 from typing import TYPE_CHECKING
 
 from archlint.plugin import INFO, Trait
-from archlint.records import replace
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.configuration.settings import SettingsOf

@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator, Mapping
 
 from archlint.engine.registry.field_types import ITEM
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 _TOKEN = re.compile(
     r"""(?P<text>[rRbB]{0,2}(?:"(?>(?:[^"\\\n]|\\.)*)"?|'(?>(?:[^'\\\n]|\\.)*)'?))"""

@@ -11,7 +11,7 @@ from archlint.engine.rule_files.expressions import Expression, RuleFailed, State
 from archlint.engine.rule_files.schema import SECTION_KEYS
 from archlint.engine.rule_files.values import Environment
 from archlint.plugin import Check, Element, Evidence, Finding, NotApplicable, Options, Severity, Unknown, show
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

@@ -21,8 +21,8 @@ from archlint.files.tree import DISK
 from archlint.manifest.field_paths import FieldPathError, parse_route
 from archlint.manifest.text.problems import Place, Problem
 from archlint.manifest.text.reader import Document, read
-from archlint.phrases import did_you_mean
-from archlint.records import dataclass
+from archlint.common.phrases import did_you_mean
+from archlint.common.records import dataclass
 
 if TYPE_CHECKING:
     from archlint.manifest.text.problems import Path as Steps

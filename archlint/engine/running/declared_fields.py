@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from archlint.engine.registry.field_types import ITEM, SELECTABLE, Plans, names, plans_of, step
 from archlint.manifest.field_paths import field_keys
-from archlint.phrases import did_you_mean
+from archlint.common.phrases import did_you_mean
 from archlint.plugin import Check
 from archlint.system.elements import ATTRIBUTES
 

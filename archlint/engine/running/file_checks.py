@@ -20,7 +20,7 @@ from archlint.production.findings import FileFinding
 from archlint.production.identity import Address
 from archlint.production.model import Production
 from archlint.production.parts import Origin
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses

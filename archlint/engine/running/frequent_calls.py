@@ -14,7 +14,7 @@ from archlint.engine.running.outcomes import Raised
 from archlint.engine.running.readings import with_assumption
 from archlint.fix import Fix, Remedy, as_fix, implied_edit, in_lower_case, manual_step, quoted_edit
 from archlint.plugin import INFO, WARNING, Call, Related, Rise, show
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.naming import name_targets
 
 _RISE = Rise(6, INFO, WARNING)

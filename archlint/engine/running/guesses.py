@@ -13,7 +13,7 @@ from archlint.engine.findings.places import route_of
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.engine.running.readings import lowered_for_guess
 from archlint.plugin import INFO, Finding, Severity
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Dependency, Path, System
 
 

@@ -20,7 +20,7 @@ from archlint.engine.running.subjects import IN_FILES
 from archlint.manifest.field_paths import FieldPathError, first_key, parse_route, resolve
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.text.tree import ABSENT, value_at
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import (
     ATTRIBUTES,
     Broker,

@@ -21,9 +21,9 @@ from archlint.manifest.field_paths import format_route
 from archlint.manifest.origins import ValueOrigin, imported_origin, origins_of
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import value_at
-from archlint.phrases import listed
+from archlint.common.phrases import listed
 from archlint.plugin import ERROR, INFO, WARNING, Element, Evaluation, Finding, Related, Trait
-from archlint.records import replace
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.system.elements import Component, System

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import Fault
 from archlint.plugin import Check, Element, Finding, Severity
-from archlint.records import dataclass, field, replace
+from archlint.common.records import dataclass, field, replace
 
 if TYPE_CHECKING:
     from archlint.system.elements import Path, System

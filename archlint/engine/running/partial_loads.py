@@ -23,9 +23,9 @@ from archlint.engine.running.readings import (
     with_assumption,
     with_harsher_reading,
 )
-from archlint.phrases import upper_first
+from archlint.common.phrases import upper_first
 from archlint.plugin import WARNING, Check, Finding, Related, Trait, given, show
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Broker, Cache, Call, Component, Consume, Element, Publish
 
 if TYPE_CHECKING:

@@ -20,7 +20,7 @@ from archlint.production.parts import Part
 from archlint.production.resources import Resource
 from archlint.production.values import Value
 from archlint.production.workloads import Workload
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Dependency, Element, System
 
 _SLOTTED_TYPES = (Element, Dependency, Manifest, Document, Production, Workload, Object, Resource, Part, Value)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from archlint.engine.running.outcomes import Outcomes, Raised
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Element, Path, System
 
 Place = tuple[System, Path]

@@ -16,7 +16,7 @@ from collections.abc import Callable
 from types import FrameType
 from typing import TYPE_CHECKING, Any
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 if TYPE_CHECKING:
     import signal

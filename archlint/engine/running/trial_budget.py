@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 # How many components the trials of one run may check in total.
 FOR_FIXES = 1_000  # 25 trials of a small system, 5 of 200 components

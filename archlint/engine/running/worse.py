@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.records import NamedTuple, dataclass
+from archlint.common.records import NamedTuple, dataclass
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding

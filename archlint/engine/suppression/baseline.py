@@ -9,7 +9,7 @@ from archlint.engine.suppression.raised_severities import SEVERITIES, as_measure
 from archlint.engine.suppression.worsened_findings import AcceptedLevel
 from archlint.files.discovery import shown_path
 from archlint.plugin import Severity
-from archlint.records import dataclass, field, replace
+from archlint.common.records import dataclass, field, replace
 
 DEFAULT_FILE = ".archlint-baseline.json"
 _DIGITS = 6

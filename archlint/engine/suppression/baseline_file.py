@@ -23,7 +23,7 @@ from archlint.files.files import Files
 from archlint.files.paths import with_slashes
 from archlint.files.tree import DISK
 from archlint.manifest.text.decoding import encoding_of
-from archlint.phrases import did_you_mean, lower_first, with_full_stop
+from archlint.common.phrases import did_you_mean, lower_first, with_full_stop
 from archlint.plugin import Severity
 
 VERSION = 1

@@ -13,7 +13,7 @@ from archlint.engine.suppression.projects import Projects
 from archlint.files.tree import DISK, Tree
 from archlint.manifest.field_paths import key_route, split_route
 from archlint.manifest.text.credentials import without_credentials
-from archlint.records import replace
+from archlint.common.records import replace
 
 _MAX_TWINS = 100
 

@@ -11,7 +11,7 @@ from archlint.engine.suppression.baseline_match import BaselineMatch, key_to_sto
 from archlint.engine.suppression.raised_severities import may_have_risen
 from archlint.engine.suppression.stale_entries import Absences, Search, UncheckedPart
 from archlint.engine.suppression.worsened_findings import AcceptedLevel
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 
-from archlint.notes import Note
+from archlint.common.notes import Note
 from archlint.system.suppressions import Ignore
 
 _YEAR = r"20\d\d"

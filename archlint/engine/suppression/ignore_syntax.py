@@ -9,7 +9,7 @@ from archlint.engine.findings.needed_ignores import THIS_EDIT
 from archlint.engine.findings.results import ReportedFinding
 from archlint.engine.suppression.targets import shortened
 from archlint.manifest.text.comments import MARK
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.suppressions import Mistake
 
 _DIRECTIVE = re.compile(r"ignore\[([^\[\]]*)\](.*)")

@@ -32,7 +32,7 @@ from archlint.manifest.text.comments import Comment, directives
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.spans import Lines
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Path, System
 from archlint.system.suppressions import Ignore, Mistake
 

@@ -15,7 +15,7 @@ from archlint.engine.suppression.marking import suppressed, with_findings
 from archlint.engine.suppression.targets import Targets
 from archlint.engine.suppression.waivers import Waivers
 from archlint.plugin import Check
-from archlint.records import replace
+from archlint.common.records import replace
 
 RunChecks = Callable[[Sequence[Check]], Outcomes]
 

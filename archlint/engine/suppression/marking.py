@@ -12,7 +12,7 @@ from typing import Protocol
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
 from archlint.engine.reporting.causes import recount_findings
-from archlint.records import replace
+from archlint.common.records import replace
 
 
 class Suppressor(Protocol):

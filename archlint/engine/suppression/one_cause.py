@@ -8,7 +8,7 @@ from archlint.engine.findings.priority import loses_stored_data, store_of
 from archlint.engine.findings.results import Cause, ReportedFinding
 from archlint.engine.reporting.causes import is_cause_of_target, is_source_line_cause, shared_value
 from archlint.engine.suppression.shared_values import names_all
-from archlint.records import replace
+from archlint.common.records import replace
 
 
 class AcceptedCauses:

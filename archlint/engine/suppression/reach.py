@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from archlint.engine.findings.sites import Site
 from archlint.files.boundary import contains
 from archlint.files.paths import relative_path
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

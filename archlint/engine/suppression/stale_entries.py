@@ -20,7 +20,7 @@ from archlint.engine.suppression.undecided import UnevaluatedPlaces
 from archlint.files.discovery import discover, read_source
 from archlint.files.tree import DISK, Tree
 from archlint.manifest.text.reader import read
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 UncheckedPart = Literal["project", "production", "file", "check"]
 """The part of an entry's scope that a run did not check."""

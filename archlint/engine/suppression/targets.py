@@ -13,7 +13,7 @@ from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS, CHANGE_SUBJECT
 from archlint.engine.suppression.undecided import UnevaluatedPlaces
 from archlint.knowledge.catalogue import Catalogue
 from archlint.plugin import Check, Trait
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import System
 from archlint.system.suppressions import Mistake
 

@@ -22,7 +22,7 @@ from archlint.engine.suppression.targets import Target, Targets
 from archlint.engine.suppression.worsened_findings import exposure_text
 from archlint.files.paths import with_slashes
 from archlint.manifest.field_paths import FieldPathError, FieldPathStep, parse_route, route_text
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import System
 from archlint.system.suppressions import Mistake, Waiver
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from archlint.engine.findings.results import EvidenceRow, ReportedFinding
 from archlint.engine.running.worse import Size, has_worsened, is_worse
 from archlint.plugin import Severity, Trait
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

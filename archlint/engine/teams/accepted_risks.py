@@ -15,7 +15,7 @@ from archlint.engine.texts import load_copy
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.decoding import decode
 from archlint.plugin import WARNING
-from archlint.records import replace
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report, ReportedFinding, Suppressed

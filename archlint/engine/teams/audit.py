@@ -19,7 +19,7 @@ from archlint.engine.teams.own_suppressions import OwnAcceptances, ways_between
 from archlint.engine.trials import LinkedManifests, link_files
 from archlint.manifest.loading import Loaded, load
 from archlint.plugin import WARNING
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Element
 
 _SAME_EXPOSURE = 1.001

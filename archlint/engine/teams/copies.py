@@ -18,7 +18,7 @@ from archlint.manifest.loading import Loaded
 from archlint.manifest.manifest import reads_files
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.reader import Document
-from archlint.phrases import listed, listed_fields
+from archlint.common.phrases import listed, listed_fields
 from archlint.system.build import COMPONENT_SECTIONS
 from archlint.system.workspace import link
 

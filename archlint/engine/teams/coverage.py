@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from archlint.engine.findings.other_systems import OtherSystems, UnreadSystem
 from archlint.engine.findings.results import Report
-from archlint.records import replace
+from archlint.common.records import replace
 
 
 def without_findings_in_copies(report: Report, others: OtherSystems) -> Report:

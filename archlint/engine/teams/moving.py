@@ -20,9 +20,9 @@ from archlint.engine.findings.results import (
     with_first_remarks,
 )
 from archlint.manifest.text.problems import Place
-from archlint.phrases import as_sentence, listed, listed_names
+from archlint.common.phrases import as_sentence, listed, listed_names
 from archlint.plugin import WARNING
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Component, Element, Flow, System
 from archlint.system.naming import name_flows
 from archlint.system.workspace import Workspace

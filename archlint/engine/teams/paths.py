@@ -15,7 +15,7 @@ from archlint.files.discovery import Source, discover, is_manifest, read_source
 from archlint.files.errors import UsageError
 from archlint.files.gitignore import Rules, parse
 from archlint.files.paths import relative_path
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _KEY = "others"
 _NAME_IT = "rename it to NAME.archlint.yaml, or pass it with `--others`"

@@ -24,7 +24,7 @@ from archlint.engine.texts import join_with_files, read_sources
 from archlint.files.discovery import NoteCallback, Source, ignore_note
 from archlint.files.errors import NoManifestError, UsageError
 from archlint.files.live_manifests import is_live
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.workspace import link
 
 _VALIDATED_BYTES = 50_000

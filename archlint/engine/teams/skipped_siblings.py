@@ -12,8 +12,8 @@ from archlint.engine.texts import find_manifests
 from archlint.files.discovery import display_name, read_source
 from archlint.files.errors import UsageError
 from archlint.files.paths import relative_path
-from archlint.notes import Note
-from archlint.records import replace
+from archlint.common.notes import Note
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report

@@ -9,7 +9,7 @@ from functools import cache
 from archlint.knowledge.parsing import rows_of
 from archlint.production.parts import UNKNOWN_TEXT
 from archlint.production.resources import Resource
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _LABEL = r"[a-z0-9-]{1,63}"
 _PLACEHOLDERS = {

@@ -12,7 +12,7 @@ from archlint.manifest.fast_path.compiled import MODELS
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.text.problems import Path
 from archlint.production.parts import Origin
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 
 
 @dataclass(slots=True)

@@ -14,7 +14,7 @@ from archlint.importers.selection.record import Choice, Goals
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.names import drafted_flow, normal
 from archlint.production.parts import Origin
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 SYSTEM_OBJECTIVE = "system.slo"
 """A placeholder for the objective: a live manifest sets one for all flows, so the draft sets none."""

@@ -8,7 +8,7 @@ from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.selection.repository import Repository
 from archlint.production.parts import SourceFile
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 
 DATA_FILES = ("*.yaml", "*.yml", "*.json")
 

@@ -9,8 +9,8 @@ from types import MappingProxyType
 from archlint.importers.drafting.draft import Section
 from archlint.importers.drafting.technologies import of_slug, of_words
 from archlint.knowledge.catalogue import Catalogue
-from archlint.name_words import words_of_name
-from archlint.records import dataclass
+from archlint.common.name_words import words_of_name
+from archlint.common.records import dataclass
 
 _SECTIONS: Mapping[str, Section] = MappingProxyType(
     {

@@ -7,7 +7,7 @@ import unicodedata
 from collections.abc import Sequence
 
 from archlint.manifest.text.credentials import without_credentials
-from archlint.phrases import common_prefix_length
+from archlint.common.phrases import common_prefix_length
 from archlint.production.parts import UNKNOWN_TEXT
 
 _MAX_LENGTH = 250

@@ -6,8 +6,8 @@ import re
 from collections.abc import Collection, Iterable, Sequence
 
 from archlint.importers.drafting.draft import Draft, Remark
-from archlint.phrases import first_few
-from archlint.records import replace
+from archlint.common.phrases import first_few
+from archlint.common.records import replace
 
 _UNFOLDED = 2
 _IDENTIFIER = re.compile(r"\w[-_./:@]\w|\d|[a-z][A-Z]")

@@ -8,7 +8,7 @@ from types import MappingProxyType
 
 from archlint.importers.drafting.draft import Section
 from archlint.importers.drafting.technologies import RESOURCES
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,7 +13,7 @@ from archlint.knowledge.words import word_list
 from archlint.production import resources as deployed
 from archlint.production.parts import Origin
 from archlint.production.values import Value
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 
 MONITOR = re.compile("|".join(word_list("monitor")), re.IGNORECASE)
 _ARN = re.compile(r"arn:[\w-]+:([\w-]+):([\w-]*):(\w*):(.+)", re.DOTALL)

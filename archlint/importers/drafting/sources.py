@@ -16,7 +16,7 @@ from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.record import Inventory
 from archlint.importers.selection.repository import Repository
 from archlint.production.parts import Origin, SourceError, SourceFile
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 
 T = TypeVar("T")
 

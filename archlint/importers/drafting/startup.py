@@ -15,7 +15,7 @@ from archlint.knowledge.libraries.building import languages
 from archlint.knowledge.words import commands_in, word_list, word_set, words_by_kind
 from archlint.production.parts import UNKNOWN_TEXT, Origin
 from archlint.production.schedulers import is_role_variable, is_scheduler_role, names_a_lock
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 Text = tuple[str, Origin]
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from archlint.name_words import words_of_name
+from archlint.common.name_words import words_of_name
 
 _CERTAIN = frozenset({"otel", "otlp", "opentelemetry", "statsd", "dogstatsd", "pushgateway", "tracing"})
 _LIKELY = frozenset(

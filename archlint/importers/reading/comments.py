@@ -12,7 +12,7 @@ from yaml.events import ScalarEvent, StreamEndEvent
 
 from archlint.manifest.text.comments import Comment, directives_in, may_have_directives
 from archlint.production.parts import SourceFile
-from archlint.speedups.yaml_import import LOADER
+from archlint.common.speedups.yaml_import import LOADER
 
 _BLOCK_STYLES = ("|", ">")
 _GO_TEMPLATE_COMMENT = re.compile(r"\{\{(?:- )?/\*( *archlint[^\r\n*]*)\*/(?: -)?\}\}(?=[ \t]*(?:[\r\n]|\Z))")

@@ -19,8 +19,8 @@ from yaml.events import (
 
 from archlint.importers.reading.tokens import mask_tokens, unmask_tokens
 from archlint.production.parts import Fields, Items, Part, SourceError, SourceFile, Span, SyntaxFault, pointed_at
-from archlint.speedups.yaml_import import LOADER
-from archlint.yaml_scalars import CORE, Memo
+from archlint.common.speedups.yaml_import import LOADER
+from archlint.common.yaml_scalars import CORE, Memo
 
 MAX_DEPTH = 100
 MAX_EXPANDED = 100_000

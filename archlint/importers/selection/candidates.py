@@ -7,7 +7,7 @@ from typing import Any
 
 from archlint.importers.selection.layout import Layout
 from archlint.importers.selection.record import Entry
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 
 
 @dataclass(frozen=True, slots=True)

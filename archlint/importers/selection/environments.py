@@ -8,8 +8,8 @@ from collections.abc import Callable, Iterable, Sequence
 from functools import cache
 
 from archlint.knowledge.words import word_list, word_set, words_by_kind
-from archlint.name_words import words_of_name
-from archlint.records import dataclass, replace
+from archlint.common.name_words import words_of_name
+from archlint.common.records import dataclass, replace
 
 PRODUCTION = "production"
 _SPELLINGS = words_by_kind("environment")

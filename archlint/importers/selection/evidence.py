@@ -9,7 +9,7 @@ import posixpath
 from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Sequence, Set
 from typing import Literal
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 Workload = tuple[str, str, str]
 """The kind, name and namespace of a workload or autoscaler."""

@@ -27,7 +27,7 @@ from archlint.importers.selection.files import Files, NoTextError
 from archlint.importers.selection.links import LOOPS, TOO_MANY, FolderLinks
 from archlint.knowledge.words import word_set
 from archlint.production.parts import Part, SourceError, SourceFile
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 
 _NEVER_ENTERED = word_set("folder of programs")
 _EXTENSION_GLOB = re.compile(r"\*\.[\w.]+")

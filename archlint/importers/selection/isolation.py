@@ -16,7 +16,7 @@ from archlint.importers.selection.files import Files
 from archlint.importers.selection.record import Entry, Inventory
 from archlint.importers.selection.repository import Repository
 from archlint.production.parts import Origin, SourceFile
-from archlint.records import replace
+from archlint.common.records import replace
 
 
 class NotIsolatedError(Exception):

@@ -22,7 +22,7 @@ from archlint.importers.selection.pipelines import Pipelines
 from archlint.importers.selection.purposes import is_named_as_mock, purpose_of
 from archlint.importers.selection.record import Inventory, Role, StatedRole
 from archlint.knowledge.words import word_list
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

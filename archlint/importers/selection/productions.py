@@ -21,7 +21,7 @@ from archlint.importers.selection.environments import (
 from archlint.importers.selection.given_values import given_files_choose_production
 from archlint.importers.selection.record import Choice, Inventory
 from archlint.importers.selection.rules import CONFIGURED
-from archlint.records import replace
+from archlint.common.records import replace
 
 Twin = tuple[str, str]
 """The path of something that was read, and the path of a copy that was dropped for it."""

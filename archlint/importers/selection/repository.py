@@ -27,7 +27,7 @@ from archlint.importers.selection.record import Entry, Inventory, Role
 from archlint.importers.selection.rules import BY_NAME, CONFIGURED, RULES, UNNAMED, USED, WANTED, Rule
 from archlint.production.model import Production
 from archlint.production.parts import Origin, SourceFile
-from archlint.records import replace
+from archlint.common.records import replace
 
 K = TypeVar("K", bound=Candidate)
 

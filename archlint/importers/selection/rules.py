@@ -25,7 +25,7 @@ from archlint.importers.selection.candidates import Condition, among, each
 from archlint.importers.selection.layout import Layout
 from archlint.importers.selection.record import Entry, Role
 from archlint.knowledge.words import word_set
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 
 Kind = Literal["read", "name", "alternative", "use", "doubt"]
 """The evidence that a rule uses. In a folder that is configured to deploy, only names and alternatives count."""

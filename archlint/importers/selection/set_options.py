@@ -18,7 +18,7 @@ from archlint.importers.selection.script_environments import (
     names_on,
 )
 from archlint.importers.selection.scripts import DRY_RUN, INSTALLS
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _ARGUMENT = r"(?:\$\{\{[^{}]{0,200}\}\}|\S)+"
 _GROUPED = r"""\$\{\{[^{}]{0,200}\}\}|\$\([^()]{0,200}\)|(?P<quote>["'])(?![\s,])(?:(?!--).){0,500}?(?P=quote)"""

@@ -8,7 +8,7 @@ from __future__ import annotations
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources import kubernetes
 from archlint.production.parts import SourceFile
-from archlint.records import replace
+from archlint.common.records import replace
 
 
 def expand(repository: Repository) -> list[SourceFile]:

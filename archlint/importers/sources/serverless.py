@@ -13,7 +13,7 @@ from archlint.importers.selection.environments import WantedEnvironment
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources import cloudformation
 from archlint.production.parts import SourceFile
-from archlint.records import replace
+from archlint.common.records import replace
 
 
 def recognises(file: SourceFile) -> bool:

@@ -6,7 +6,7 @@ import re
 from functools import cache
 from pathlib import Path
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 GUIDES = ("manifest", "recipes", "assistant", "codes")
 _OTHER_NAMES = {

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from archlint.knowledge.conditions import VersionRange
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 READS = {
     "flags": "the start command",

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Literal, get_args
 
 from archlint.knowledge.reading import CatalogueFile, Record
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 Take = Literal["last", "median", "peak", "mean", "ratio", "p99", "slope", "highest", "wait", "skew"]
 Unit = Literal["count", "rate", "duration", "fraction", "bytes", "throughput"]

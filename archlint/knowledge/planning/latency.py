@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 REPLICATIONS = ("none", "sync", "quorum")
 

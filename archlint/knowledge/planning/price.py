@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable, Mapping
 from functools import cached_property, lru_cache
 from typing import Literal, get_args
 
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 Pays = Literal[
     "instance", "node", "vcpu", "memory", "storage", "reads", "writes", "requests", "messages", "data", "data_in",

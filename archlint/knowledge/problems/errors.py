@@ -6,7 +6,7 @@ import re
 from functools import cache
 
 from archlint.knowledge.parsing import rows_of
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _SHORTEST_QUOTE = 16
 """A part of an error text identifies it from this length on. A code such as 502 does too."""

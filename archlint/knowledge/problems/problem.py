@@ -6,7 +6,7 @@ from typing import Literal, get_args
 
 from archlint.knowledge.facts import spelled
 from archlint.knowledge.technology import Source
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 Kind = Literal["hard-problem", "failure-mode", "severity"]
 KINDS: tuple[Kind, ...] = get_args(Kind)

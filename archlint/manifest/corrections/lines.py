@@ -10,8 +10,8 @@ from archlint.manifest.text.literals import as_typed, literals_below
 from archlint.manifest.text.problems import Correction, Path, Problem
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.manifest.text.writing import as_json, flow
-from archlint.phrases import listed
-from archlint.records import dataclass, replace
+from archlint.common.phrases import listed
+from archlint.common.records import dataclass, replace
 
 _LONGEST_LINE = 400
 _JSON = re.compile(r'\s*\{\s*"')

@@ -16,8 +16,8 @@ from archlint.manifest.corrections.values import guess
 from archlint.manifest.fast_path.compiled import MODELS
 from archlint.manifest.spelling import is_plural_pair, letters, only_spelling
 from archlint.manifest.text.problems import Path
-from archlint.name_words import words_of_name
-from archlint.records import dataclass, replace
+from archlint.common.name_words import words_of_name
+from archlint.common.records import dataclass, replace
 
 _LONGEST_KEY = 60
 _STEM = 5

@@ -21,8 +21,8 @@ from archlint.manifest.text.problems import Path, Problem, UnitAdvice
 from archlint.manifest.text.writing import flow
 from archlint.manifest.units import UnitError
 from archlint.manifest.wording import plain
-from archlint.phrases import listed
-from archlint.records import replace
+from archlint.common.phrases import listed
+from archlint.common.records import replace
 
 VERSION = 1
 """The version of the language that this release reads."""

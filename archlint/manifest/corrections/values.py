@@ -13,7 +13,7 @@ from archlint.manifest.fields import Text
 from archlint.manifest.grammar import Dimension, decimal
 from archlint.manifest.spelling import letters, only_spelling, respelt_quantity
 from archlint.manifest.text.credentials import holds_credentials
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 _YES = ("true", "yes", "on", "enabled")
 _NO = ("false", "no", "off", "disabled")

@@ -7,7 +7,7 @@ from importlib import import_module
 from types import GenericAlias, MappingProxyType
 from typing import Any, Literal
 
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 Shape = Literal["one", "named", "list"]
 

@@ -20,7 +20,7 @@ from archlint.manifest.text.short_forms import COMPONENTS, long_form_at
 from archlint.manifest.text.tree import ABSENT, leaves, value_at
 from archlint.manifest.text.writing import flow
 from archlint.manifest.validation import validate
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 Join = Callable[[Document], Document]
 """Returns a valid live manifest merged with its deployment files. May raise RejectionError."""

@@ -15,8 +15,8 @@ from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import value_at
 from archlint.manifest.validation import validate
-from archlint.notes import Note
-from archlint.records import replace
+from archlint.common.notes import Note
+from archlint.common.records import replace
 
 
 def find_pasted(document: Document) -> list[PastedLine]:

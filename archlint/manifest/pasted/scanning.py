@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.pasted.spaces import SPACES, with_plain_spaces
 from archlint.manifest.spelling import only_spelling
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 _LINE = re.compile(rf"[^\s{SPACES}][^\r\n]*")
 _BREAK = re.compile(r"\r\n|\r|\n")

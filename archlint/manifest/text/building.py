@@ -29,8 +29,8 @@ from archlint.manifest.text.expansion import (
 )
 from archlint.manifest.text.problems import On, Path, Place, Problem, Related
 from archlint.manifest.text.spans import OPEN, Nodes, SpanIndex
-from archlint.speedups.yaml_import import LOADER
-from archlint.yaml_scalars import CORE, Memo, tagged
+from archlint.common.speedups.yaml_import import LOADER
+from archlint.common.yaml_scalars import CORE, Memo, tagged
 
 MAX_EXPANDED: Final = 100_000
 """Nodes that aliases (those of `<<` too) may bring in. What is written out has no budget of its own: a plain

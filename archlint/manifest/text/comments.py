@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator
 from archlint.manifest.text.problems import Place
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.spans import Lines, SpanIndex
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 MARK = "archlint:"
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from archlint.manifest.text.problems import Path
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 MAX_DEPTH = 64
 

@@ -9,7 +9,7 @@ from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.tree import value_at
 from archlint.manifest.text.writing import Literal
-from archlint.yaml_scalars import resolve
+from archlint.common.yaml_scalars import resolve
 
 
 def as_typed(value: Any, document: Document, sources: Iterable[Path]) -> Any:

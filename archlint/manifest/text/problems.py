@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Literal
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 Path = tuple[str | int, ...]
 """A place in the tree: the keys and list indexes from the top, `("services", "checkout", "calls", 0)`."""

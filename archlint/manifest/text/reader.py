@@ -10,7 +10,7 @@ from archlint.manifest.text.decoding import decode
 from archlint.manifest.text.problems import Path, Place, Problem
 from archlint.manifest.text.short_forms import spelled_out
 from archlint.manifest.text.spans import Nodes, SpanIndex
-from archlint.records import NamedTuple, dataclass, field, replace
+from archlint.common.records import NamedTuple, dataclass, field, replace
 
 if TYPE_CHECKING:
     from archlint.manifest.layers import Layers

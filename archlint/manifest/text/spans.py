@@ -15,8 +15,8 @@ from operator import itemgetter
 
 from archlint.manifest.text.problems import On, Path, Place
 from archlint.manifest.text.tree import NAMING
-from archlint.records import NamedTuple, dataclass, field
-from archlint.speedups.yaml_import import LOADER, yaml
+from archlint.common.records import NamedTuple, dataclass, field
+from archlint.common.speedups.yaml_import import LOADER, yaml
 
 OPEN = 2**31
 """The extent of a collection whose end has not been read."""

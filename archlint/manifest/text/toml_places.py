@@ -10,7 +10,7 @@ import tomllib
 from bisect import bisect_right
 
 from archlint.manifest.text.problems import Path, Place
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _BLANK = re.compile(r"(?:\s|#[^\n]*)*")
 _BETWEEN = re.compile(r"(?:\s|,|#[^\n]*)*")

@@ -5,8 +5,8 @@ from __future__ import annotations
 import json
 import re
 
-from archlint.records import dataclass
-from archlint.yaml_scalars import resolve
+from archlint.common.records import dataclass
+from archlint.common.yaml_scalars import resolve
 
 _PLAIN = re.compile(r"[A-Za-z0-9_/.+][A-Za-z0-9_/.+@%() -]*(?::(?=\S)[A-Za-z0-9_/.+@%() -]+)*")
 _UNWRITABLE = re.compile(r"[\x7f-\x9f\u2028\u2029\ud800-\udfff\ufeff\ufffe\uffff]")

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from archlint.production.parts import Origin
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

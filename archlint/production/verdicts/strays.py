@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from difflib import get_close_matches
 
-from archlint.name_words import words_of_name
+from archlint.common.name_words import words_of_name
 from archlint.production.certainty import is_certain
 from archlint.production.naming import name_object
 from archlint.production.objects import Object, Objects

@@ -15,7 +15,7 @@ from archlint.engine.findings.places import route_of
 from archlint.engine.running.subsumption import Place
 from archlint.manifest.field_paths import parse_route
 from archlint.queries.bottlenecks.probes import Multiple
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Call, Consume, Element
 
 MAX_MONTHS = 1200

@@ -15,7 +15,7 @@ from archlint.plugin import Finding, show
 from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuilder, Resource, finite
 from archlint.queries.bottlenecks.probes import JUST_ABOVE, FindingKey
 from archlint.queries.bottlenecks.sweep import Crossing, Sweep
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Component
 
 RESOURCES: Mapping[str, str] = {

@@ -18,7 +18,7 @@ from archlint.engine.running.outcomes import Raised
 from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuilder
 from archlint.queries.bottlenecks.probes import JUST_ABOVE, JUST_BELOW, Multiple, multiple_of
 from archlint.queries.bottlenecks.sweep import Sweep
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Component, stated
 
 POOL_MEASURES = ("connections", "connections_per_node", "client_connections", "client_connections_per_node")

@@ -10,7 +10,7 @@ from archlint.queries.bottlenecks.capacity_limit import BENCHMARK_CHECK, Capacit
 from archlint.queries.bottlenecks.of_checks import RESOURCES
 from archlint.queries.bottlenecks.probes import multiple_of
 from archlint.queries.bottlenecks.sweep import Sweep
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Component
 
 

@@ -15,7 +15,7 @@ from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuil
 from archlint.queries.bottlenecks.of_checks import RESOURCES
 from archlint.queries.bottlenecks.probes import multiple_of
 from archlint.queries.bottlenecks.sweep import Sweep
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Component
 
 

@@ -20,7 +20,7 @@ from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuil
 from archlint.queries.bottlenecks.of_checks import crossing_limit
 from archlint.queries.bottlenecks.probes import JUST_ABOVE, Multiple, exposure, multiple_of
 from archlint.queries.bottlenecks.sweep import Crossing, Sweep
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Cache, Component, Consume, Datastore, Topic, given
 
 _RESOURCES = {"LAW080": "hot partition", "LIM004": "partition rate"}

@@ -20,7 +20,7 @@ from archlint.plugin import show
 from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuilder, Resource, finite, keep_first
 from archlint.queries.bottlenecks.probes import JUST_ABOVE, JUST_BELOW, FindingKey, Multiple, Probe, multiple_of
 from archlint.queries.bottlenecks.sweep import Sweep
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Component, Consume, Service
 
 CODES: Mapping[str, str] = {

@@ -14,7 +14,7 @@ from archlint.engine.running.partial_loads import reruns_on_hidden_load, reruns_
 from archlint.engine.running.subsumption import Place, place_of
 from archlint.engine.running.visiting import SubjectGroups, Visit
 from archlint.plugin import ERROR, Check, Options
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Element
 
 WARN_BEFORE_LIMIT = frozenset({"LAW025", "LAW032", "LAW040", "LAW130"})

@@ -39,7 +39,7 @@ from archlint.queries.bottlenecks.probes import (
     multiple_of,
     overloads,
 )
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Element, System, stated
 
 T = TypeVar("T")

@@ -20,7 +20,7 @@ from archlint.queries.experiments import watching
 from archlint.queries.obligations.answer import ObligationRow
 from archlint.queries.obligations.limits import PassCriteria
 from archlint.queries.obligations.model import Obligation
-from archlint.records import NamedTuple, replace
+from archlint.common.records import NamedTuple, replace
 from archlint.system.elements import Service, stated
 
 Activity = dict[str, Any]

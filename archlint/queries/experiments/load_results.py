@@ -15,7 +15,7 @@ from archlint.queries.experiments.k6 import RAMP
 from archlint.queries.experiments.results import ExperimentResult, ExperimentRun, as_dict
 from archlint.queries.obligations.answer import ObligationRow
 from archlint.queries.obligations.limits import LOAD_SECONDS, PassCriteria, latency_text
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 LOAD_TEST = "verification.load_test.proven"
 FEWEST_MISSES = 5

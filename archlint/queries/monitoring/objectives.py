@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from archlint.analysis.requests.objectives import limits_of
 from archlint.analysis.requests.slo_scope import SloScope, window_of
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Component, Flow
 
 LONGEST_NAME = 63

@@ -14,9 +14,9 @@ from archlint.knowledge.metrics.mapping import MetricMapping
 from archlint.plugin import show
 from archlint.queries.monitoring.objectives import Objective, distinct_names, duration, objectives_of
 from archlint.queries.monitoring.series import Series, first_of, zero_if_only_probes
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Component, Flow, stated
-from archlint.time_units import HOUR
+from archlint.common.time_units import HOUR
 
 SHORTEST = 300.0
 """The window of the recorded rates; all longer ones are their sums."""

@@ -14,7 +14,7 @@ from archlint.knowledge.metrics.mapping import PER_SECOND, Convention, MetricMap
 from archlint.queries.deployed_names import imported_names
 from archlint.queries.monitoring import buckets
 from archlint.queries.monitoring.promql import MATCHER, STRING, escape_for_string, negate, with_matchers
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Cache, Component, Datastore, Flow, Service, System, Topic, stated
 
 _TOKEN = re.compile(rf"{STRING}|[A-Za-z_:][\w:]*+|\}}")

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Sequence
 
 from archlint.engine.findings.places import locate
 from archlint.queries.obligations.model import Obligation, State
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 ORDER = {state: position for position, state in enumerate(State)}
 

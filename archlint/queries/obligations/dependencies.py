@@ -11,7 +11,7 @@ from archlint.plugin import show
 from archlint.queries.obligations.criteria import caller_condition
 from archlint.queries.obligations.limits import PassCriteria, latency_text
 from archlint.queries.obligations.model import TRIALS, Obligation, with_experiment_dates
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import (
     NONE,
     Call,

@@ -6,7 +6,7 @@ import hashlib
 from collections.abc import Iterable, Iterator
 
 from archlint.queries.obligations.model import Obligation
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Flow
 
 

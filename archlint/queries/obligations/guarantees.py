@@ -9,7 +9,7 @@ from archlint.checks.capabilities.verdicts import State, Verdict, verdicts
 from archlint.engine.findings.places import locate
 from archlint.engine.reporting.precautions import precautions_of
 from archlint.fix import as_fix, join_alternatives, with_cautions
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import Call, Component, Consume, Element, Publish, given
 
 STATES: tuple[State, ...] = ("broken", "not known", "holds")

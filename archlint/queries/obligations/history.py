@@ -15,7 +15,7 @@ from archlint.manifest.field_paths import FieldPathError, field_keys, format_rou
 from archlint.manifest.loading import load
 from archlint.manifest.text.tree import value_at
 from archlint.queries.obligations.model import Obligation
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Element, Flow, stated
 
 COMMITS = 200

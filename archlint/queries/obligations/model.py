@@ -10,7 +10,7 @@ from archlint.analysis.evidence import Evidence, experiment_name, latest, of_exp
 from archlint.engine.findings.priority import priority
 from archlint.manifest.field_paths import key_route
 from archlint.queries.obligations.limits import PassCriteria
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Element
 
 

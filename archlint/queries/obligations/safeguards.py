@@ -16,7 +16,7 @@ from archlint.plugin import show
 from archlint.queries.obligations.criteria import user_condition
 from archlint.queries.obligations.methods import interrupt
 from archlint.queries.obligations.model import TRIALS, Obligation, with_experiment_dates
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import (
     NONE,
     Cache,

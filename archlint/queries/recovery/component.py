@@ -15,7 +15,7 @@ from archlint.queries.commands import Commands
 from archlint.queries.recovery.data import data_steps, must_keep_data
 from archlint.queries.recovery.failover import failover_steps, lost_controller_steps, prefers_failover
 from archlint.queries.recovery.step import LOGS, NO_COST, NOT_NEEDED, ON_CALL, RecoveryStep, with_command
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import NONE, Component, Job, Network, Service, stated
 
 REMOVE_INSTANCES = RecoveryStep(

@@ -8,11 +8,11 @@ from archlint.analysis.operations.backups import backup_of, configured_backup
 from archlint.analysis.operations.derived_data import has_a_source
 from archlint.analysis.operations.platforms import offers
 from archlint.analysis.replication.recovery import restore_time
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.plugin import show
 from archlint.queries.commands import Commands
 from archlint.queries.recovery.step import NO_COST, NOT_NEEDED, ON_CALL, RecoveryStep, with_command
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import NONE, Broker, Cache, Component, Datastore, stated
 
 _BACK_TO_OLD_COPY = "switch back to the old copy (don't delete it)"

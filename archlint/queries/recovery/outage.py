@@ -10,7 +10,7 @@ from archlint.analysis.operations.outage_timeline import Event, Timeline
 from archlint.analysis.operations.platforms import offers
 from archlint.analysis.replication.failover import is_automatic
 from archlint.analysis.requests.standbys import failover_controllers, failover_targets
-from archlint.phrases import listed
+from archlint.common.phrases import listed
 from archlint.queries.commands import Commands
 from archlint.queries.impact_timeline import is_missed
 from archlint.queries.recovery.component import (

@@ -10,7 +10,7 @@ from archlint.analysis.operations.platforms import offers
 from archlint.analysis.primitives.cold_caches import cold_reads
 from archlint.analysis.replication.failover import is_automatic
 from archlint.knowledge.technology import Technology
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.plugin import show
 from archlint.queries.runbook.model import RunbookLine
 from archlint.system.elements import Cache, Component, External, Job, Service, stated

@@ -10,7 +10,7 @@ from archlint.analysis.availability.recovery_cycles import needed_to_start
 from archlint.analysis.cascades.cascade import Loss
 from archlint.analysis.operations.allowances import allowance_of
 from archlint.analysis.unhandled_messages import unhandled
-from archlint.phrases import listed
+from archlint.common.phrases import listed
 from archlint.plugin import show
 from archlint.queries.impact import AffectedFlow, Impact
 from archlint.queries.impact import impact as impact_of

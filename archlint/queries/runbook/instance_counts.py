@@ -19,7 +19,7 @@ from archlint.analysis.values import Known
 from archlint.engine.findings.results import ReportedFinding
 from archlint.manifest.field_paths import format_route
 from archlint.plugin import show
-from archlint.records import NamedTuple, replace
+from archlint.common.records import NamedTuple, replace
 from archlint.system.elements import Component, Consume, stated
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.plugin import show
 from archlint.queries.runbook.model import RunbookLine
 from archlint.system.elements import Broker, Cache, Caller, Component, Datastore, Job

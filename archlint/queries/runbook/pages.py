@@ -38,7 +38,7 @@ from archlint.queries.runbook.scaling import Scaling, scaling_advice
 from archlint.queries.runbook.signals import diagnostic_queries
 from archlint.queries.runbook.steps import steps
 from archlint.queries.trials import advice_trials
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Cache, Call, Client, Component, Datastore, Topic, given, stated
 
 WORK = 200 * 200

@@ -9,7 +9,7 @@ from archlint.queries.graph import part_of
 from archlint.queries.recovery.objections import objection_to
 from archlint.queries.runbook.model import RunbookLine, RunbookPage
 from archlint.queries.trials import outage_findings
-from archlint.records import replace
+from archlint.common.records import replace
 
 RISKS = 3
 

@@ -23,7 +23,7 @@ from archlint.queries.runbook.instance_counts import (
     with_conflict,
 )
 from archlint.queries.trials import advice_trials, outage_findings
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Component, Service, stated
 
 RUNS = 24

@@ -15,12 +15,12 @@ from archlint.analysis.settings.configuration import named_setting
 from archlint.analysis.technology import runs
 from archlint.analysis.values import Known
 from archlint.knowledge.technology import Signal, Technology
-from archlint.phrases import listed
+from archlint.common.phrases import listed
 from archlint.plugin import show
 from archlint.queries.monitoring.series import Requests, Series, first_of, zero_if_only_probes
 from archlint.queries.runbook.model import DiagnosticQuery
 from archlint.queries.runbook.titles import TITLES
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Broker, Component, Consume, Element, Flow, Job, Service, given, stated
 
 MAX_DIAGNOSTICS = 3

@@ -6,7 +6,7 @@ import math
 from enum import Enum
 
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 DEFAULT_TARGET = 0.999
 """The availability that sets the precision for a flow without an SLO."""

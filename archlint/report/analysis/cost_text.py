@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from archlint.analysis.usage.model import resource_title
 from archlint.manifest.field_paths import route_below, split_route
-from archlint.phrases import counted, listed, listed_names
+from archlint.common.phrases import counted, listed, listed_names
 from archlint.queries.cost import OTHERS, ComponentPrice, Cost, FlowPrice, PricedRegion, SystemPrice
 from archlint.report import RenderOptions
 from archlint.report.analysis.layout import (

@@ -17,7 +17,7 @@ from archlint.design.quantities import (
 from archlint.design.result import Design, Proposal
 from archlint.design.storage import OPERATOR_COST
 from archlint.design.validation import RequirementVerdict
-from archlint.phrases import counted, listed, listed_fields
+from archlint.common.phrases import counted, listed, listed_fields
 from archlint.report import RenderOptions
 from archlint.report.analysis.availability import chance_text
 from archlint.report.analysis.layout import screen

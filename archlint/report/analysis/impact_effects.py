@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from archlint.phrases import listed, listed_names
+from archlint.common.phrases import listed, listed_names
 from archlint.plugin import show
 from archlint.queries.impact import AffectedFlow, Impact
 from archlint.queries.impact_flows import FAILING, STATES, State

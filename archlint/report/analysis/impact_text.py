@@ -6,7 +6,7 @@ import math
 from collections.abc import Iterator
 from operator import itemgetter
 
-from archlint.phrases import listed, listed_names
+from archlint.common.phrases import listed, listed_names
 from archlint.plugin import show
 from archlint.queries.impact import AffectedFlow, Impact
 from archlint.queries.impact_messages import timed_deadlines

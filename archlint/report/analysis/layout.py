@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from archlint.phrases import as_sentence
+from archlint.common.phrases import as_sentence
 from archlint.report import RenderOptions
 from archlint.report.style import paint, wrapped
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from archlint.phrases import abridged, listed, listed_names
+from archlint.common.phrases import abridged, listed, listed_names
 from archlint.plugin import show
 from archlint.queries.ranking import RankedSet, Ranking
 from archlint.report import RenderOptions

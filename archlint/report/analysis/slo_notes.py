@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.uncounted_risks import Saturated
-from archlint.phrases import counted, listed, listed_fields, listed_names
+from archlint.common.phrases import counted, listed, listed_fields, listed_names
 from archlint.plugin import show
 from archlint.queries.slo import FlowSloResult
 from archlint.report.analysis.availability import nines, round_near_target

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from archlint.phrases import listed, listed_names
+from archlint.common.phrases import listed, listed_names
 from archlint.queries.slo import FlowSloResult, Objectives
 from archlint.report import RenderOptions
 from archlint.report.analysis.layout import PLAIN, TRUNCATED_ROWS, assumption_notes, bullets, paragraph, screen, section

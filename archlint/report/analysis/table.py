@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import zip_longest
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.report import RenderOptions
 from archlint.report.style import display_width, paint, visible, wrapped
 

@@ -13,7 +13,7 @@ from collections.abc import Iterator, Sequence
 from archlint.analysis.formulas.graph import Graph as Calls
 from archlint.analysis.formulas.graph import reachable
 from archlint.queries.graph import GROUP_TITLES, Graph, GraphNode
-from archlint.records import replace
+from archlint.common.records import replace
 
 OTHERS = "others"
 MIN_MEMBERS, MAX_MEMBERS = 10, 30

@@ -5,9 +5,9 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Mapping, Sequence
 
-from archlint.phrases import counted
+from archlint.common.phrases import counted
 from archlint.queries.graph import GraphNode, Line
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.report.diagram.components import usage_text
 from archlint.report.diagram.levels import Size
 from archlint.report.diagram.lines import VERBS, styles_of

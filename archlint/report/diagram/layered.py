@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Collection, Hashable, Mapping, Sequence
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.report.diagram.columns import Node, columns
 from archlint.report.diagram.levels import Bands, Gaps, Size, levels
 from archlint.report.diagram.order import order_columns

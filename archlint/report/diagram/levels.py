@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.report.diagram.columns import Edge, Node
 
 ROUNDS, FEW_ROUNDS = 30, 6

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Mapping
 
-from archlint.phrases import common_prefix_length
+from archlint.common.phrases import common_prefix_length
 from archlint.report.diagram.shapes import text_width
 
 ELLIPSIS = "…"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from archlint.queries.graph import OUTSIDE, USERS, Graph, GraphNode, Line
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.report.diagram.columns import Node, columns
 from archlint.report.diagram.drawing import Drawing
 from archlint.report.diagram.groups import (

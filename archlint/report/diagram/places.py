@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from archlint.phrases import listed
+from archlint.common.phrases import listed
 from archlint.queries.graph import Graph, GraphNode
 
 NAMED = 4

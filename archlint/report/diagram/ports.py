@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Hashable, Mapping, Sequence
 
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.report.diagram.columns import Node
 from archlint.report.diagram.levels import Size
 

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.manifest.text.problems import Place
-from archlint.phrases import with_full_stop
+from archlint.common.phrases import with_full_stop
 from archlint.report.findings.excerpt import Sources, excerpt, extend_to_value
 from archlint.report.findings.folding import advice_mark, changed_values, place_of
 from archlint.report.findings.one_line_findings import repeat_lines

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.report.diagram.text_formats import mermaid_box
 
 if TYPE_CHECKING:

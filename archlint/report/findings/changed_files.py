@@ -6,8 +6,8 @@ from collections.abc import Iterator, Sequence
 from itertools import chain, zip_longest
 from typing import TYPE_CHECKING
 
-from archlint.phrases import as_sentence, first_few
-from archlint.records import replace
+from archlint.common.phrases import as_sentence, first_few
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import FileVerdict, Report

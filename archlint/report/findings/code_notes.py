@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.phrases import as_sentence, counted, first_few, listed
+from archlint.common.phrases import as_sentence, counted, first_few, listed
 from archlint.production.blind_spots import how_to_paste
 
 if TYPE_CHECKING:

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.grouping import kind_of_fix
-from archlint.phrases import counted, listed, with_full_stop
+from archlint.common.phrases import counted, listed, with_full_stop
 from archlint.report.findings.comment_text import Writer, bullets, code_of, cut, first_that_fit, size_of
 from archlint.report.findings.fix_choices import CHOOSE_ONE, choices_of, shared_advice
 from archlint.report.findings.folding import fold_repeats, subjects_by_place

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from archlint.phrases import listed, listed_names
+from archlint.common.phrases import listed, listed_names
 from archlint.queries.cost_change import Bill, CostChange, PriceGap
 from archlint.report.analysis.cost_text import usd
 

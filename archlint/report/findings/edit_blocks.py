@@ -12,15 +12,15 @@ from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.priority import by_urgency, is_data_loss, kind_of_harm
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.manifest.grammar import decimal
-from archlint.phrases import abridged, counted, listed, listed_fields, with_full_stop
+from archlint.common.phrases import abridged, counted, listed, listed_fields, with_full_stop
 from archlint.plugin import INFO, Trait
-from archlint.records import NamedTuple, dataclass, replace
+from archlint.common.records import NamedTuple, dataclass, replace
 from archlint.report.findings.core_risks import worst_core_risks
 from archlint.report.findings.edit_fixes import BlockFixes, Item, acceptance_items, is_worse
 from archlint.report.findings.folding import MOST_PLACES, Fold, affected_sentences, needed_remarks, subject_of
 from archlint.report.findings.ranking import UNKNOWN_TECHNOLOGY
 from archlint.report.verdict import verdict_of
-from archlint.time_units import MINUTE
+from archlint.common.time_units import MINUTE
 
 if TYPE_CHECKING:
     from archlint.engine.findings.listed_edits import WrittenEdit

@@ -11,9 +11,9 @@ from archlint.engine.findings.needed_ignores import NeededIgnore, merge_ignores
 from archlint.engine.findings.priority import is_data_loss
 from archlint.engine.running.subjects import CHANGE_SUBJECTS, CODE_SUBJECTS
 from archlint.fix import with_cautions
-from archlint.phrases import lower_first, with_full_stop
+from archlint.common.phrases import lower_first, with_full_stop
 from archlint.plugin import WARNING, Trait
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.report.findings.fix_choices import Choice, choices_of, shared_advice
 
 if TYPE_CHECKING:

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING, get_args
 
 from archlint.engine.findings.listed_edits import EffectKind
-from archlint.phrases import counted, listed
+from archlint.common.phrases import counted, listed
 
 if TYPE_CHECKING:
     from archlint.engine.findings.listed_edits import ListedEdit

@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from archlint.fix import Precaution, distinct_precautions, join_alternatives, with_cautions
-from archlint.phrases import upper_first
-from archlint.records import dataclass
+from archlint.common.phrases import upper_first
+from archlint.common.records import dataclass
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedAlternative, ReportedFinding

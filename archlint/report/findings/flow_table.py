@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.report.analysis.availability import RoundedAvailability, nines
 from archlint.report.analysis.slo_results import UNKNOWN, rounded_at_slas, rounded_estimate, windows_met_text
 

@@ -10,8 +10,8 @@ from archlint.engine.findings.grouping import cause_key, kind_of_fix, similarity
 from archlint.engine.reporting.causes import distinct_findings, is_source_line_cause, shared_value_cause
 from archlint.manifest.field_paths import item_of
 from archlint.manifest.models import EDGE_KEYS
-from archlint.phrases import first_few, listed
-from archlint.records import dataclass, replace
+from archlint.common.phrases import first_few, listed
+from archlint.common.records import dataclass, replace
 from archlint.report.findings.ranking import rank_findings, split_manifest_errors
 from archlint.report.style import visible
 from archlint.system.naming import name_flows

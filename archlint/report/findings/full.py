@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.reporting.causes import MAX_RELATED_REPEATS, place_of_repeat
-from archlint.phrases import with_full_stop
+from archlint.common.phrases import with_full_stop
 from archlint.report.findings.block import INDENT, advice_lines, finding_lines, paragraph
 from archlint.report.findings.excerpt import Sources
 from archlint.report.findings.folding import Fold, fold_worst_first, place_of, separate_repeats

@@ -7,8 +7,8 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from archlint.engine.exit_codes import CLEAN, exit_code
-from archlint.notes import SETUP
-from archlint.phrases import as_sentence, counted, listed
+from archlint.common.notes import SETUP
+from archlint.common.phrases import as_sentence, counted, listed
 from archlint.plugin import INFO
 from archlint.report.comment_heading import NOTHING_TO_REPORT, PASSED
 from archlint.report.findings.changed_files import unchecked_file_lines, unused_lines

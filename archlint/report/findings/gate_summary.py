@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.reporting.causes import distinct_findings
-from archlint.phrases import counted, listed, listed_names
+from archlint.common.phrases import counted, listed, listed_names
 from archlint.plugin import Severity
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.report.findings.folding import affected_sentences, changed_values, needed_remarks, place_of
 
 if TYPE_CHECKING:

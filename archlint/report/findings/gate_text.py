@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine import exit_codes
-from archlint.phrases import as_sentence, counted
+from archlint.common.phrases import as_sentence, counted
 from archlint.report.findings.changed_files import unchecked_file_lines, unused_lines
 from archlint.report.findings.edit_blocks import ChangeFindings, blocking_edit_count, split_findings
 from archlint.report.findings.gate_summary import (

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.exit_codes import fails_as_unchecked
 from archlint.engine.reporting.causes import distinct_findings
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.report.findings.changed_files import unchecked_file_line
 from archlint.report.findings.folding import advice_mark
 from archlint.report.findings.notes import notes

@@ -11,8 +11,8 @@ from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.results import MissingFields
 from archlint.knowledge.subjects import subjects_by_field
 from archlint.manifest.field_paths import item_of
-from archlint.phrases import listed, listed_names
-from archlint.records import replace
+from archlint.common.phrases import listed, listed_names
+from archlint.common.records import replace
 from archlint.report.style import wrapped
 
 if TYPE_CHECKING:

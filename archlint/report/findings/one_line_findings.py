@@ -6,7 +6,7 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.phrases import first_few
+from archlint.common.phrases import first_few
 from archlint.plugin import INFO, Severity
 from archlint.report.findings.folding import (
     MOST_PLACES,

@@ -9,7 +9,7 @@ from archlint.engine.questions.ranking import rounds_of
 from archlint.knowledge.questions import shared_questions
 from archlint.manifest.field_paths import component_of, field_of, parent_of
 from archlint.plugin import WARNING
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Question, Report, ReportedFinding

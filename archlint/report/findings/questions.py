@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.results import LIVE_MANIFEST
 from archlint.files.discovery import STANDARD_INPUT
 from archlint.knowledge.questions import shared_questions
-from archlint.phrases import counted
-from archlint.records import replace
+from archlint.common.phrases import counted
+from archlint.common.records import replace
 from archlint.report.findings.block import INDENT, paragraph
 from archlint.report.findings.question_choice import ShownQuestions, grouped
 from archlint.report.findings.question_progress import deciding_questions, line_after_questions, line_without_questions

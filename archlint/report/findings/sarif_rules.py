@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from archlint.engine.registry.documentation import page_of
 from archlint.plugin import Check, Severity
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.report.pages.explanation import explanation_of, explanation_of_error, render_explanation
 from archlint.version import BUILT_IN, VERSION
 

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.needed_ignores import merge_ignores
 from archlint.engine.findings.results import FindingRemark, MissingFields
-from archlint.phrases import listed_fields
-from archlint.records import replace
+from archlint.common.phrases import listed_fields
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report, ReportedFinding

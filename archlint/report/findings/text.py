@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.exit_codes import fails_run
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import INFO
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.report.findings.block import block, unproven_lines
 from archlint.report.findings.excerpt import Sources
 from archlint.report.findings.folding import merge_similar, one_fix_resolves, separate_repeats

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine import exit_codes
 from archlint.manifest.field_paths import split_route
-from archlint.phrases import as_sentence, counted
+from archlint.common.phrases import as_sentence, counted
 from archlint.plugin import INFO
 from archlint.report.findings.changed_files import short_exclude_step
 from archlint.report.footer import (

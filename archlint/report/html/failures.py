@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator, Mapping, Sequence
 
-from archlint.phrases import listed
+from archlint.common.phrases import listed
 from archlint.queries.graph import USERS, GraphNode, Line
 from archlint.queries.impact import AffectedFlow
 from archlint.queries.impact_messages import deadline_sentences

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from archlint.phrases import counted, listed, listed_names
+from archlint.common.phrases import counted, listed, listed_names
 from archlint.queries.headroom import MAX_MULTIPLE, Headroom
 from archlint.queries.review import Review
 from archlint.queries.slo import FlowSloResult

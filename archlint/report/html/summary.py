@@ -8,7 +8,7 @@ from archlint.engine import exit_codes
 from archlint.engine.findings.priority import by_urgency, exceeds_a_limit
 from archlint.engine.findings.results import ReportedFinding
 from archlint.engine.reporting.causes import distinct_findings
-from archlint.phrases import counted, listed_names
+from archlint.common.phrases import counted, listed_names
 from archlint.plugin import ERROR, INFO, show
 from archlint.queries.ranking import RankedSet
 from archlint.queries.review import Review

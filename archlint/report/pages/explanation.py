@@ -11,7 +11,7 @@ from archlint.analysis.protections.listing import protections_of
 from archlint.analysis.protections.model import Condition, Protection
 from archlint.engine.registry.documentation import Page, page_of
 from archlint.engine.registry.selection import core_selectors
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.report.pages.prose import fitted_lines
 from archlint.report.style import wrapped
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from functools import cache
 
 from archlint.knowledge.questions import field_questions
-from archlint.phrases import closest_name
+from archlint.common.phrases import closest_name
 from archlint.report.pages.fields import DocumentedField, manifest_fields, parts_of
 
 _BRACKETS = re.compile(r"\[[^\[\]]*\]")

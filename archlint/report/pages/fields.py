@@ -10,8 +10,8 @@ from typing import Any
 
 from archlint.manifest.fast_path.compiled import SHORT_FORMS
 from archlint.manifest.text.short_forms import OR_SHORT
-from archlint.phrases import listed
-from archlint.records import dataclass
+from archlint.common.phrases import listed
+from archlint.common.records import dataclass
 
 Schema = dict[str, Any]
 _REFERENCE = "#/$defs/"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
-from archlint.phrases import listed_fields
+from archlint.common.phrases import listed_fields
 from archlint.queries.obligations.guarantees import STATES, GuaranteeRow, HopRow
 from archlint.report.analysis.words import wrapped
 from archlint.report.style import paint, visible

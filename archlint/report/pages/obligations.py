@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from textwrap import wrap
 from typing import Any
 
-from archlint.phrases import counted, listed
+from archlint.common.phrases import counted, listed
 from archlint.queries.obligations.answer import ObligationRow, count_states, group_by_experiment
 from archlint.queries.obligations.guarantees import GuaranteeRow
 from archlint.queries.obligations.model import State

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any
 
 from archlint.engine.registry.plugins import configuration_of
-from archlint.phrases import counted
+from archlint.common.phrases import counted
 from archlint.report.footer import fault_line
 from archlint.report.pages.listing import as_json
 from archlint.version import BUILT_IN

@@ -13,7 +13,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import asdict
 from typing import Any
 
-from archlint.phrases import listed
+from archlint.common.phrases import listed
 from archlint.queries.monitoring.rules import RuleGroup
 from archlint.queries.recovery.step import RecoveryStep
 from archlint.queries.runbook.model import RunbookLine, RunbookPage

@@ -7,7 +7,7 @@ from collections.abc import Container, Iterable, Iterator, Sequence
 from archlint.queries.recovery.step import LOGS, ON_CALL, RecoveryStep
 from archlint.queries.runbook.advice import NO_HASTE
 from archlint.queries.runbook.model import DiagnosticQuery, RunbookLine, RunbookPage
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.report.pages.markdown_text import (
     STEP_INDENT,
     bullets,

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.registry.documentation import page_of
 from archlint.knowledge.problems.building import problems
 from archlint.knowledge.problems.errors import common_errors_in
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.report.pages.explanation import Explanation
 
 if TYPE_CHECKING:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from archlint.knowledge.synonyms import Synonym, synonyms
 from archlint.manifest.spelling import letters
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.report.pages.explanation import Explanation
 from archlint.report.pages.field_page import explanation_of_field
 from archlint.report.pages.field_search import field_at, fields_named

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
 from archlint.engine.registry.documentation import page_of
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.report.pages.explanation import Explanation, render_explanation
 from archlint.report.pages.prose import bullets, paragraph
 

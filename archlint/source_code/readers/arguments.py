@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import pairwise, takewhile
 
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.source_code.budget import TRACE_STEPS, limited_to, spend, trace_cache
 from archlint.source_code.readers.outcomes import EditOutcome, Happening, Standing
 from archlint.source_code.tracing.calls import is_building, is_computing, is_sending

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Container, Hashable, Iterator, Sequence
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.source_code.readers.markers import is_claim, may_write, meaning_of
 from archlint.source_code.readers.matching import TracePair, paired, terms_in
 from archlint.source_code.readers.outcomes import CodeReading, EditOutcome, Happening, Standing

@@ -6,7 +6,7 @@ import math
 from collections.abc import Callable, Container, Iterator, Sequence
 
 from archlint.knowledge.languages import TIME_SCALES
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.source_code.readers.arguments import (
     PassedValue,
     calls_reached,

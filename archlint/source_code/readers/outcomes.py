@@ -6,7 +6,7 @@ from collections.abc import Callable, Container, Sequence
 from enum import Enum, IntEnum, StrEnum, auto
 from typing import TYPE_CHECKING, Protocol
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 if TYPE_CHECKING:
     from archlint.source_code.tracing.terms import CodeLine, Term

@@ -7,7 +7,7 @@ import operator
 import re
 from collections.abc import Callable, Sequence
 
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.source_code.budget import trace_cache
 from archlint.source_code.tracing.calls import is_call_named
 from archlint.source_code.tracing.terms import CALLS, Term

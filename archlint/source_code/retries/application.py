@@ -8,7 +8,7 @@ from functools import cache, cached_property
 
 from archlint.knowledge.grammars import grammar_of
 from archlint.knowledge.languages import language_of, may_configure_worker
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.source_code.retries.signs import classes_in, is_for_production, stem_of
 from archlint.source_code.syntax.codebase import Codebase, NameUse
 from archlint.source_code.syntax.modules import CodeDefinition, DeclaredClass, ParsedModule

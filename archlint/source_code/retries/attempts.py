@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.source_code.retries.application import ApplicationCode
 from archlint.source_code.retries.signs import has_retry_loop
 from archlint.source_code.syntax.codebase import NameUse

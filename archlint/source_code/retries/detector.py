@@ -7,7 +7,7 @@ from enum import StrEnum
 from itertools import chain
 
 from archlint.knowledge.retries import PaymentProvider
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.source_code.budget import RunBudget
 from archlint.source_code.retries.application import ApplicationCode
 from archlint.source_code.retries.attempts import AttemptTracer

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from archlint.records import NamedTuple, dataclass
+from archlint.common.records import NamedTuple, dataclass
 from archlint.source_code.retries.attempts import AttemptTracer
 from archlint.source_code.retries.failures import AttemptFailure
 from archlint.source_code.retries.payments import provider_of

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bisect import bisect_right
 
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.source_code.merges import Merge, merge_named
 from archlint.source_code.syntax.nodes import EMPTY, SyntaxNode
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from enum import Enum, auto
 
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.source_code.syntax.nodes import SyntaxNode
 
 

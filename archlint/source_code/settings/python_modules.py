@@ -10,7 +10,7 @@ from functools import cached_property, lru_cache
 
 from archlint.production.parts import UNKNOWN_TEXT, Origin
 from archlint.production.programs import Environment
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.source_code.settings.code_text import CodeText, statements_of
 from archlint.source_code.settings.holders import merge_of, written_key
 from archlint.source_code.settings.scripts import Script

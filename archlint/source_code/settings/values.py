@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Origin
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 CORES = "x0cores0x"
 """A marker in a text for the number of the node's processors. A number before it is a factor."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from functools import lru_cache
 
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 DEFAULT = "default"
 _LISTED = re.compile(

@@ -7,7 +7,7 @@ import re
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache
 
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.source_code.syntax.exports import DEFAULT, ImportedName, exports_in
 from archlint.source_code.syntax.modules import CodeDefinition, ParsedModule
 

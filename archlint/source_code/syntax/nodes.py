@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 class UnverifiableError(Exception):

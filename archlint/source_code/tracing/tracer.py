@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.source_code.budget import TRACE_STEPS, limited_to
 from archlint.source_code.merges import merge_named
 from archlint.source_code.syntax.codebase import Codebase, NameUse

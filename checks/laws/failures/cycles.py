@@ -22,7 +22,7 @@ from archlint.plugin import (
     either,
     show,
 )
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Dependency
 from archlint.system.naming import name_element, name_targets
 

@@ -10,7 +10,7 @@ from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import keeps_objects, runs
 from archlint.checks.fixes.alternatives import quoted_on_each
 from archlint.fix import joined, manual_step
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.plugin import Call, Component, External, Flow, Remedy, edit, stated
 from archlint.system.naming import name_targets
 

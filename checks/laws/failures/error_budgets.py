@@ -16,7 +16,7 @@ from archlint.checks.fixes.alternatives import with_alternative
 from archlint.checks.fixes.redundancy import advise_redundancy, needs_another_mode
 from archlint.checks.laws.failures.end_to_end import promises_something, safe_release
 from archlint.fix import joined
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.plugin import (
     ERROR,
     NONE,
@@ -43,9 +43,9 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import key_route
-from archlint.time_units import YEAR
+from archlint.common.time_units import YEAR
 
 if TYPE_CHECKING:
     from archlint.system.sections import ChangeSpec

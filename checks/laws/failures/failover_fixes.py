@@ -16,7 +16,7 @@ from archlint.checks.laws.failures.single_points.causes import is_run_here
 from archlint.checks.laws.failures.single_points.placement_fixes import MAX_NAMED_IN_REMEDY
 from archlint.checks.laws.failures.single_points.severities import exceeds_budget
 from archlint.fix import manual_step
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.plugin import (
     INFO,
     Component,
@@ -30,7 +30,7 @@ from archlint.plugin import (
     quoted_edit,
     stated,
 )
-from archlint.time_units import HOUR
+from archlint.common.time_units import HOUR
 
 
 def remedy_for_region(point: SinglePoint, severity: Severity, analyses: Analyses) -> Remedy:

@@ -31,7 +31,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.naming import instance_label
 
 _UNITS = {"memory": "B", "cpu": ""}

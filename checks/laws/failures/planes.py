@@ -27,7 +27,7 @@ from archlint.plugin import (
     quoted_edit,
     show,
 )
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.naming import name_flows
 
 

@@ -6,7 +6,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.recovery_cycles import ComponentNeed, RecoveryCycle
 from archlint.analysis.availability.takeovers import is_proven, is_rehearsed
 from archlint.analysis.technology import is_proxy
-from archlint.phrases import listed, listed_names
+from archlint.common.phrases import listed, listed_names
 from archlint.plugin import (
     ERROR,
     INFO,

@@ -9,7 +9,7 @@ from archlint.analysis.availability.domains import Domain
 from archlint.analysis.requests.units import request_makes
 from archlint.checks.laws.failures.dependency_fixes import work_without
 from archlint.checks.laws.failures.single_points.phrases import NAMED
-from archlint.phrases import listed, listed_names, upper_first
+from archlint.common.phrases import listed, listed_names, upper_first
 from archlint.plugin import INFO, WARNING, Call, Component, Evidence, Finding, Flow, Related, either, stated
 from archlint.system.elements import Dependency
 from archlint.system.naming import name_flows

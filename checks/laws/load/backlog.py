@@ -53,7 +53,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 MAX_CATCH_UP_MULTIPLE = 4.0
 """How many times as long as the outage catching up may take.

@@ -21,7 +21,7 @@ from archlint.analysis.replication.counts import UNSHARDED_MODES, replication_of
 from archlint.analysis.settings.configuration import size as size_in
 from archlint.analysis.technology import behaves, mode_of, runs, with_capacity
 from archlint.checks.fixes.split_keys import copies_of_entry
-from archlint.phrases import upper_first
+from archlint.common.phrases import upper_first
 from archlint.plugin import (
     INFO,
     NONE,

@@ -53,7 +53,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.implied_calls import to_broker
 from archlint.system.naming import name_targets
 

@@ -48,7 +48,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import replace
+from archlint.common.records import replace
 
 _SPARE = 1
 """The connections that a fix leaves free even when all pools are full, so that an administrator can connect."""

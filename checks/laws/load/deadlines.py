@@ -51,7 +51,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.implied_calls import way_in, ways_in
 from archlint.system.naming import name_targets
 

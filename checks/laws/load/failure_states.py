@@ -42,7 +42,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import replace
+from archlint.common.records import replace
 
 
 def _may_take_over(component: Component) -> bool:

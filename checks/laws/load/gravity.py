@@ -32,7 +32,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.naming import name_targets
 
 if TYPE_CHECKING:

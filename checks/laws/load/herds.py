@@ -33,7 +33,7 @@ from archlint.plugin import (
     is_stated,
     show,
 )
-from archlint.records import replace
+from archlint.common.records import replace
 
 DEFAULT_WAIT = 5.0
 """Seconds that a caller without a timeout waits for its first response. After that, its user gives up."""

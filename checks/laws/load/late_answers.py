@@ -34,7 +34,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Flow
 from archlint.system.implied_calls import way_in
 from archlint.system.naming import name_element, name_targets

@@ -47,7 +47,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.naming import name_element, name_targets
 
 _MOST_SLOW_CALLS = 10

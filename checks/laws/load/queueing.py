@@ -49,7 +49,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 
 def _can_have_utilisation(component: Component) -> bool:

@@ -54,7 +54,7 @@ from archlint.checks.fixes.replica_counts import add_consumers, count_that_leave
 from archlint.checks.fixes.settings import quote_settings
 from archlint.checks.fixes.split_keys import with_shortfalls
 from archlint.fix import manual_step
-from archlint.phrases import upper_first
+from archlint.common.phrases import upper_first
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -85,7 +85,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import AbsentOperand
 
 UNLIMITED, NONE = "unlimited", "none"

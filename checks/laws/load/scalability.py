@@ -38,7 +38,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 FORMULA = "C(N) = N / (1 + alpha (N - 1) + beta N (N - 1)), peaking at sqrt((1 - alpha) / beta)"
 

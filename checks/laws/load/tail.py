@@ -35,7 +35,7 @@ from archlint.plugin import (
     quoted_edit,
     show,
 )
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import Component, Flow
 from archlint.system.naming import name_targets
 

@@ -20,7 +20,7 @@ from archlint.checks.findings.assumed_defaults import default_trait_if
 from archlint.checks.fixes.alternatives import disable_proxy_retries, key_edit, which_id
 from archlint.checks.fixes.timeouts import timeout_advice
 from archlint.fix import only_precautions
-from archlint.phrases import listed, upper_first
+from archlint.common.phrases import listed, upper_first
 from archlint.plugin import (
     ERROR,
     INFO,

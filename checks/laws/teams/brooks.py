@@ -7,7 +7,7 @@ from functools import lru_cache
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import quotient
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -27,7 +27,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _LIST_SEPARATORS = re.compile(r"[,;|]|\s(?=@)")
 _JOINING_WORDS = re.compile(r"[&+/]|\band\b")

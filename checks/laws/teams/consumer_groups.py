@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.consumers import sharing
-from archlint.phrases import listed
+from archlint.common.phrases import listed
 from archlint.plugin import WARNING, Component, Consume, Finding, Iterator, NotApplicable, Related, check, given
 
 _MAX_NAMED = 4

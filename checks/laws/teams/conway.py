@@ -7,7 +7,7 @@ from itertools import groupby, islice
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.cycles import Cycle, cycle_through, further_cycles
 from archlint.analysis.ownership import acts_for_a_team, calls_of_teams, is_for_all_teams
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -34,7 +34,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 NAMED = 5
 """How many places a finding names as related. The rest are counted."""

@@ -39,8 +39,8 @@ from archlint.checks.limits.partitions.overloads import (
 from archlint.checks.limits.partitions.rates import BOUGHT, OF_ONE_QUEUE
 from archlint.fix import as_fix, in_lower_case, manual_step
 from archlint.plugin import NONE, Cache, Component, Fix, Remedy, Topic, edit, either, given, quoted_edit, stated
-from archlint.records import replace
-from archlint.time_units import MONTH, YEAR
+from archlint.common.records import replace
+from archlint.common.time_units import MONTH, YEAR
 
 _BUSY_LOCK = 0.7
 

@@ -21,9 +21,9 @@ from archlint.checks.fixes.shard_counts import round_shard_count
 from archlint.checks.limits.partitions.overloads import NEAR
 from archlint.checks.limits.partitions.sizes import ELASTICSEARCH, OPENSEARCH, recommended_shard_size
 from archlint.fix import manual_step
-from archlint.phrases import upper_first
+from archlint.common.phrases import upper_first
 from archlint.plugin import Component, Datastore, Evidence, Finding, Remedy, Topic, edit, given, show, stated
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -41,7 +41,7 @@ from archlint.checks.limits.partitions.overloads import (
 )
 from archlint.checks.limits.partitions.serial_keys import hot_row, sticky_partition
 from archlint.plugin import Component, Topic, Unknown, need
-from archlint.records import replace
+from archlint.common.records import replace
 
 FAIR = 2.0
 """How many times the fair share of a partition its hottest key may get before the partition counts as hot."""

@@ -51,7 +51,7 @@ from archlint.checks.limits.partitions.rates import (
     tightest_in_surge,
 )
 from archlint.checks.limits.sentences import rate_with_noun
-from archlint.phrases import upper_first
+from archlint.common.phrases import upper_first
 from archlint.plugin import (
     WARNING,
     Citation,
@@ -66,7 +66,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import replace
+from archlint.common.records import replace
 
 _WHY_HOT = {"grows": "All new writes go to the latest key value", "cardinality": "The key has only one value"}
 _ADVICE_ON_PARTITIONS = tuple(

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Literal
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.plugin import Component
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 if TYPE_CHECKING:
     from archlint.analysis.limits.comparison import Breach

@@ -13,7 +13,7 @@ from archlint.analysis.load.topics.inflow import TopicInflow
 from archlint.analysis.technology import limits_in_plan
 from archlint.checks.limits.partitions.overloads import NEAR, PinnedQueue
 from archlint.plugin import Component, Topic, Unknown, stated
-from archlint.records import replace
+from archlint.common.records import replace
 
 
 def pinned_queue(topic: Topic, server: Component, analyses: Analyses) -> PinnedQueue | None:

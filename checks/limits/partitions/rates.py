@@ -16,7 +16,7 @@ from archlint.analysis.load.topics.inflow import TopicInflow
 from archlint.analysis.requests.links import is_dead_letter
 from archlint.checks.limits.partitions.overloads import NEAR, ExceededLimit, TooFewPartitions, exceeded_limit
 from archlint.plugin import Component, NotApplicable, Topic, Unknown, given
-from archlint.records import replace
+from archlint.common.records import replace
 
 OF_ONE_KEY = frozenset(
     {

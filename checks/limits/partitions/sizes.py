@@ -14,7 +14,7 @@ from archlint.analysis.settings.meanings import bytes_in, setting_for
 from archlint.analysis.technology import release_of, runs_on_one_of
 from archlint.checks.limits.partitions.overloads import LargePartitions, Overload, TooLittleHeap, exceeded_limit
 from archlint.plugin import Datastore, NotApplicable, Unknown, need, stated
-from archlint.records import replace
+from archlint.common.records import replace
 
 ELASTICSEARCH = frozenset({"elasticsearch"})
 OPENSEARCH = frozenset({"opensearch"})

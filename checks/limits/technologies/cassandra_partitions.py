@@ -11,7 +11,7 @@ from archlint.checks.limits.partitions.messages import finding_of
 from archlint.checks.limits.partitions.severities import severity_of
 from archlint.checks.limits.partitions.sizes import beyond_documented_size, large_partitions
 from archlint.plugin import ERROR, Component, Datastore, Finding, check
-from archlint.records import replace
+from archlint.common.records import replace
 
 NAMES = frozenset({"cassandra", "scylladb"})
 

@@ -30,7 +30,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import replace
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.analysis.limits.comparison import Breach

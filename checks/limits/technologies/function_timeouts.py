@@ -57,7 +57,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import NamedTuple, replace
+from archlint.common.records import NamedTuple, replace
 from archlint.system.naming import name_element, name_targets
 
 if TYPE_CHECKING:  # at run time, these are only imported if a manifest names a technology

@@ -33,8 +33,8 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import NamedTuple
-from archlint.time_units import DAY
+from archlint.common.records import NamedTuple
+from archlint.common.time_units import DAY
 
 NEAR = 0.8
 """The share of the disk above which no broker has room for the partitions of another broker."""

@@ -37,8 +37,8 @@ from archlint.plugin import (
     quoted_edit,
     show,
 )
-from archlint.records import dataclass, replace
-from archlint.time_units import DAY, MONTH
+from archlint.common.records import dataclass, replace
+from archlint.common.time_units import DAY, MONTH
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,7 +9,7 @@ from archlint.analysis.load.instances import greatest, instances_field
 from archlint.analysis.operations.deploys import keeps_all_old, overlaps
 from archlint.analysis.replication.counts import keeps_data
 from archlint.analysis.technology import runs
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.plugin import (
     INFO,
     WARNING,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import pairwise
 
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.plugin import WARNING, NotApplicable, Trait, Unknown, check
 from archlint.production.data_directories import DataDirectory
 from archlint.production.findings import FileFinding

@@ -19,7 +19,7 @@ from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
 from archlint.system.workspace import link
 from archlint.testing import lint
-from archlint.time_units import YEAR
+from archlint.common.time_units import YEAR
 
 KNOWLEDGE = Catalogue()
 Data = dict[str, Any]

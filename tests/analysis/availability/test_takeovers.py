@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from archlint.analysis.availability.downtime import Budget, Failure
 from archlint.analysis.availability.takeovers import Takeover
-from archlint.time_units import YEAR
+from archlint.common.time_units import YEAR
 
 MONTH = 30 * 86400.0
 

@@ -17,7 +17,7 @@ from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
 from archlint.system.elements import System
 from archlint.system.workspace import link
-from archlint.time_units import MONTH
+from archlint.common.time_units import MONTH
 
 WORLD = """
 topology:

@@ -23,7 +23,7 @@ from archlint.manifest.load_multiplier import LoadMultiplier
 from archlint.manifest.text.reader import read
 from archlint.manifest.validation import validate
 from archlint.queries.bottlenecks import RESOURCES
-from archlint.records import replace
+from archlint.common.records import replace
 from benchmarks.busy_manifests import busy
 
 FIXTURES = Path(__file__).resolve().parents[3] / "fixtures"

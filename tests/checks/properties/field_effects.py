@@ -34,7 +34,7 @@ from archlint.queries.obligations.answer import rows
 from archlint.queries.obligations.claims import obligations
 from archlint.queries.runbook.pages import pages
 from archlint.queries.slo import objectives
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.build import COMPONENT_SECTIONS
 from archlint.testing import TODAY, whole
 from tests.support.checks.additions import SCHEMA, Route

@@ -34,7 +34,7 @@ from archlint.manifest.text.reader import read
 from archlint.manifest.text.tree import TreeCopy
 from archlint.manifest.validation import Known
 from archlint.plugin import ERROR, INFO, WARNING
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.testing import TODAY, whole
 from tests.support.checks.additions import (
     OF_STRUCTURE,

@@ -15,7 +15,7 @@ from archlint.engine.session import Request, check_sources
 from archlint.files.discovery import Source
 from archlint.knowledge.catalogue import Catalogue
 from archlint.plugin import Severity
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.testing import TODAY, Case, lint
 from tests.support.fixture_cases import all_cases
 

@@ -26,7 +26,7 @@ from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.parsing import rows_of
 from archlint.plugin import Finding
 from archlint.production.conflicts import constraints
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.report import FORMATS, RenderOptions, render
 from archlint.system.elements import Broker, Cache, Consume, Datastore, Topic
 from archlint.testing import whole

@@ -19,7 +19,7 @@ import pytest
 
 from archlint.engine.findings.results import ReportedAlternative, ReportedFinding
 from archlint.plugin import INFO
-from archlint.records import replace
+from archlint.common.records import replace
 from tests.support.checks.fix_trials import (
     CHECK_FOLDERS,
     FOLDERS,

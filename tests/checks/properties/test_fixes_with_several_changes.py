@@ -6,7 +6,7 @@ from archlint.editing.advice import quick_fixes
 from archlint.editing.edits import edited
 from archlint.manifest.text.reader import read
 from archlint.plugin import WARNING
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.testing import lint, whole
 
 NAME = "shop.archlint.yaml"

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from archlint.engine.registration import load_registry
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.testing import lint, whole
 from tests.checks.properties.bare_names import bare_names
 from tests.support.fixture_cases import all_cases

@@ -40,7 +40,7 @@ from archlint.files.discovery import Source
 from archlint.manifest.text.reader import read
 from archlint.manifest.text.tree import TreeCopy
 from archlint.plugin import Check, Severity
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.testing import TODAY
 from tests.support.fixture_cases import all_cases
 from tests.support.trees import children

@@ -22,7 +22,7 @@ from archlint.manifest.matching import DraftNode, components_of
 from archlint.manifest.text.reader import read
 from archlint.manifest.text.tree import NAMING
 from archlint.production.parts import Origin
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.testing import TODAY
 from tests.support.fixture_cases import all_cases
 

@@ -10,7 +10,7 @@ from random import Random
 import pytest
 
 from archlint.engine import exit_codes
-from archlint.engine.gate.attribution import causes
+from archlint.gate.attribution import causes
 from archlint.manifest.text.reader import read
 from tests.support.edge_values import edge_changes, edge_manifests, is_valid
 from tests.support.fixture_cases import parts_of

@@ -258,7 +258,7 @@ MAY_WRITE = {
     "cli/init.py": "new files",
     "files/disk_cache.py": "the cache",
     "engine/caching/workers.py": "a pipe",
-    "engine/gate/configuration/base_settings.py": "temporary copies",
+    "gate/configuration/base_settings.py": "temporary copies",
     "knowledge/compiling.py": "archlint's own generated files",
     "knowledge/incidents.py": "archlint's own generated files",
     "knowledge/tables.py": "archlint's own generated files",

@@ -12,7 +12,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from archlint.engine.gate.file_coverage import other_environments
+from archlint.gate.file_coverage import other_environments
 from archlint.files import boundary, checkout, gitignore, paths, revision
 from archlint.files.git import Repository
 from archlint.files.inventory import Contents

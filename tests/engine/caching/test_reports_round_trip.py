@@ -19,7 +19,7 @@ from archlint.engine.findings.results import Report, Summary, TriedFix
 from archlint.engine.findings.scope import Scope
 from archlint.engine.request import Request
 from archlint.files.inventory import Contents
-from archlint.records import replace
+from archlint.common.records import replace
 from tests.support.gate.repository import write
 from tests.support.gate.shop import CHART, LIVE
 

@@ -19,7 +19,7 @@ from archlint.engine.registry.selection import Layer, split_selectors
 from archlint.engine.session import Request
 from archlint.files.errors import UsageError
 from archlint.plugin import WARNING, Check, Options, Severity
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 if TYPE_CHECKING:
     from tests.engine.conftest import MakeRegistry
@@ -287,7 +287,7 @@ MANIFEST = "archlint: 1\nsystem: {{name: {0}}}\nservices: {{web: {{{1}}}}}\n"
 @pytest.fixture
 def registry(registry_from: MakeRegistry) -> Registry:
     made: Registry = registry_from(
-        "from archlint.plugin import Clear, Evaluation\nfrom archlint.records import dataclass\n" + SEEN
+        "from archlint.plugin import Clear, Evaluation\nfrom archlint.common.records import dataclass\n" + SEEN
     )
     return made
 

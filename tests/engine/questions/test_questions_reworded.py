@@ -16,7 +16,7 @@ from archlint.engine.questions.wording import question_at
 from archlint.engine.session import Request, run
 from archlint.knowledge import questions as tables
 from archlint.knowledge.parsing import rows_of
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.report import RenderOptions
 from archlint.report.findings.question_choice import choose_questions
 from archlint.report.findings.questions import question_lines

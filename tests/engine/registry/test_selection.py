@@ -13,7 +13,7 @@ from archlint.engine.session import Request, check_sources
 from archlint.files.discovery import Source
 from archlint.files.errors import UsageError
 from archlint.plugin import WARNING, Check, check
-from archlint.records import replace
+from archlint.common.records import replace
 
 LAW020, LAW021, LAW121, PRM070, OFF900 = "LAW020", "LAW021", "LAW121", "PRM070", "OFF900"
 NAMES = {

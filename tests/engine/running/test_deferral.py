@@ -18,7 +18,7 @@ from archlint.knowledge.behaviours import BEHAVIOURS
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.fast_path.compiled import MODELS
 from archlint.manifest.models import SECTIONS
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.testing import TODAY, cases, lint, reports
 from benchmarks.busy_manifests import busy
 

@@ -19,7 +19,7 @@ from archlint.engine.running.time_limit import TimedOut
 from archlint.engine.session import Request, check_sources, exit_code
 from archlint.files.discovery import Source
 from archlint.manifest.loading import load
-from archlint.speedups.process import without_garbage_collection
+from archlint.common.speedups.process import without_garbage_collection
 from archlint.system.workspace import link
 from archlint.testing import TODAY
 from tests.support.time_limits import run_with_time_limit

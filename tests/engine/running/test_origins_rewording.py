@@ -4,7 +4,7 @@ import pytest
 
 from archlint.engine.running.visiting import Visit
 from archlint.plugin import INFO, WARNING, Finding, Service, Trait, check
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.testing import lint, whole
 from tests.support.plugin_api import plug_in
 

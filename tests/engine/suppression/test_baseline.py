@@ -26,7 +26,7 @@ from archlint.engine.suppression.stale_entries import Search
 from archlint.files.errors import UsageError
 from archlint.manifest.text.reader import read
 from archlint.plugin import ERROR, INFO, WARNING
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.testing import lint
 
 if TYPE_CHECKING:

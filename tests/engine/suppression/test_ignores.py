@@ -17,7 +17,7 @@ from archlint.engine.registration import load_registry
 from archlint.engine.registry.selection import Layer, selected
 from archlint.engine.session import Request, check_sources, run
 from archlint.files.discovery import Source
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.testing import TODAY, lint
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ from archlint.engine.running.worse import has_worsened
 from archlint.engine.suppression.marking import suppressed
 from archlint.manifest.text.problems import Place
 from archlint.plugin import ERROR, INFO, WARNING, Severity
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 
 
 @dataclass(slots=True)

@@ -20,7 +20,7 @@ from archlint.manifest.loading import load_document
 from archlint.manifest.text.reader import read
 from archlint.plugin import INFO
 from archlint.queries.drafted import check_from
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.report import RenderOptions, render
 
 TODAY = datetime.date(2026, 11, 20)

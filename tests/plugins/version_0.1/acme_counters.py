@@ -7,7 +7,7 @@ from archlint.checks.single_points import what_it_stops
 
 from archlint.analysis.analyses import Analyses
 from archlint.plugin import ERROR, WARNING, Component, Datastore, Finding, Iterator, Unknown, check, show
-from archlint.records import replace
+from archlint.common.records import replace
 
 
 @check("ACC010", "small-counter", severity=ERROR, options=Times)

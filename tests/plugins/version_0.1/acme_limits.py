@@ -17,7 +17,7 @@ from archlint.plugin import (
     check,
     show,
 )
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

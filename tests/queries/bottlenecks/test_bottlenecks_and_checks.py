@@ -15,7 +15,7 @@ from archlint.engine.request import Request
 from archlint.engine.session import run
 from archlint.queries.bottlenecks import RESOURCES
 from archlint.queries.headroom import headroom
-from archlint.records import replace
+from archlint.common.records import replace
 from benchmarks.busy_manifests import busy
 
 pytestmark = pytest.mark.tier("ci")

@@ -16,7 +16,7 @@ from archlint.queries.ranking import ranking
 from archlint.queries.slo import objectives
 from archlint.system.workspace import link
 from archlint.testing import lint
-from archlint.time_units import YEAR
+from archlint.common.time_units import YEAR
 
 FIXTURES = Path(__file__).resolve().parents[3] / "fixtures"
 CATALOGUE = Catalogue()

@@ -28,7 +28,7 @@ from archlint.queries.slo import objectives
 from archlint.report.analysis.headroom_text import headroom_text
 from archlint.report.analysis.ranking_text import ranking_text
 from archlint.testing import TODAY, lint, whole
-from archlint.time_units import YEAR
+from archlint.common.time_units import YEAR
 
 FIXTURES = Path(__file__).resolve().parents[3] / "fixtures"
 FILES = [

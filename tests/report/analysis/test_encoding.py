@@ -3,7 +3,7 @@
 import json
 import math
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.report.analysis.encoding import MAX_JOINED_LENGTH, as_json
 from archlint.version import VERSION
 

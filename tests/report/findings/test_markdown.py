@@ -19,7 +19,7 @@ from archlint.engine.findings.results import (
     Since,
     Suppressed,
 )
-from archlint.notes import Note
+from archlint.common.notes import Note
 from archlint.plugin import Severity
 from archlint.report import RenderOptions, render
 from archlint.report.findings.comment_text import text_of

@@ -3,8 +3,8 @@
 import pytest
 
 from archlint.cli.overwrite_guard.old_reports import is_report
-from archlint.notes import Note
-from archlint.records import replace
+from archlint.common.notes import Note
+from archlint.common.records import replace
 from archlint.report import RenderOptions, render
 from archlint.report.findings.question_progress import (
     CLOSING_LINE,

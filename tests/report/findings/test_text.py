@@ -14,7 +14,7 @@ from archlint.engine.findings.results import Fault, Question, Since, UnknownLimi
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.session import Request, run
 from archlint.plugin import ERROR, INFO, WARNING
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.report import TEXT_FORMATS, RenderOptions, render
 
 FIXTURES = Path(__file__).resolve().parents[3] / "fixtures"

@@ -4,7 +4,7 @@ import pytest
 
 from archlint.cli.main import main
 from archlint.engine.registration import load_registry
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.report.pages.explanation import explanation_of, render_explanation
 from archlint.report.pages.prose import fitted_lines
 

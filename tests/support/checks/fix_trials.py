@@ -19,9 +19,9 @@ from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import AdvisedValue, Report, ReportedAlternative, ReportedFinding
 from archlint.engine.fixes.stage import with_tried_fixes
 from archlint.engine.fixes.trials import with_values
-from archlint.engine.gate.comparison import compare
-from archlint.engine.gate.context import GateContext
-from archlint.engine.gate.matching.finding_keys import is_milder_for_one_instance, is_worse_for_gate
+from archlint.gate.comparison import compare
+from archlint.gate.context import GateContext
+from archlint.gate.matching.finding_keys import is_milder_for_one_instance, is_worse_for_gate
 from archlint.engine.linting import check_linked, load_and_link
 from archlint.engine.registration import load_registry
 from archlint.engine.registry.registry import Registry
@@ -37,7 +37,7 @@ from archlint.manifest.field_paths import FieldPathError, parse_route, resolve
 from archlint.manifest.loading import Loaded
 from archlint.manifest.text.reader import read
 from archlint.plugin import WARNING
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.testing import EXPECTED, TODAY, _InMemoryDifference, _load_case, _split_off_files, whole
 from tests.support.paths import ROOT
 

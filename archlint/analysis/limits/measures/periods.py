@@ -12,7 +12,7 @@ from archlint.analysis.limits.measures.stores import read_rate, write_rate
 from archlint.analysis.limits.measures.topics import topic_message_rate
 from archlint.analysis.values import Known, Unknown
 from archlint.system.elements import Cache, Datastore, External, Service, Topic
-from archlint.time_units import DAY
+from archlint.common.time_units import DAY
 
 _DAYS_OF_A_MONTH = 30
 

@@ -13,7 +13,7 @@ from archlint.analysis.limits.slow_answers import slowest_answer
 from archlint.analysis.technology import stays_open
 from archlint.analysis.values import Unknown
 from archlint.system.elements import Call, Client, External, stated
-from archlint.time_units import DAY, HOUR, MINUTE
+from archlint.common.time_units import DAY, HOUR, MINUTE
 
 
 def _provider(subject: Subject) -> External:

@@ -22,7 +22,7 @@ from archlint.analysis.load.partitions.hot_keys import cooler_write_keys, keys_o
 from archlint.analysis.load.partitions.key_data import record_size
 from archlint.analysis.requests.links import is_dead_letter
 from archlint.analysis.values import Known, Unknown
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import Call, Component, Datastore, Publish, Topic, stated
 
 KIB = 1024.0

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.values import Known, Unknown
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import NONE, Call, Component, Datastore, External, Service, stated
 
 

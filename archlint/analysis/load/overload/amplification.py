@@ -41,7 +41,7 @@ from archlint.analysis.timing.retry_policy import (
     try_limit,
 )
 from archlint.analysis.values import Derived, Known, Unknown, combine, gather
-from archlint.records import NamedTuple, dataclass
+from archlint.common.records import NamedTuple, dataclass
 from archlint.system.elements import (
     NONE,
     Call,

@@ -18,7 +18,7 @@ from archlint.analysis.load.rates.traffic import TrafficMap
 from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import logical_stores, server_of
 from archlint.analysis.values import Derived, Known, Unknown
-from archlint.records import NamedTuple, dataclass, replace
+from archlint.common.records import NamedTuple, dataclass, replace
 from archlint.system.elements import (
     Broker,
     Cache,

@@ -17,7 +17,7 @@ from typing import Literal
 from archlint.analysis.load.partition_keys import HotKey, key_of
 from archlint.analysis.load.partitions.hot_keys import hot_key, partitions_of
 from archlint.analysis.technology import keeps_objects, mode_of
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Component, Topic, stated
 
 Unit = Literal["row", "key", "range", "prefix", "shard"]

@@ -29,7 +29,7 @@ from archlint.analysis.requests.links import caches_in_front_of, passes_writes_o
 from archlint.analysis.requests.links import is_cached as is_cached
 from archlint.analysis.technology import behaves, does, mode_of, runs, served_at
 from archlint.analysis.values import Known
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.system.elements import NONE, Cache, Component, Datastore, Element, Topic, patterns_of, stated
 
 SPLIT = frozenset(

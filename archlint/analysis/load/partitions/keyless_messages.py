@@ -12,7 +12,7 @@ from archlint.analysis.settings.configuration import named_setting, size
 from archlint.analysis.technology import behaves, known_technology, runs
 from archlint.analysis.values import Known
 from archlint.knowledge.words import word_list
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import NONE, Component, Consume, Publish, Topic
 
 BATCH_SIZE = 16_384

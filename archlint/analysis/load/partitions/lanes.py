@@ -28,7 +28,7 @@ from archlint.analysis.load.topics.lag import seconds_of_allowed_lag
 from archlint.analysis.protections.model import Shortfall
 from archlint.analysis.technology import behaves, served_at
 from archlint.analysis.values import Known, Unknown
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Component, Consume, Topic, stated
 
 LaneAccess = Literal[

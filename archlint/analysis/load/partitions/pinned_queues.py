@@ -16,7 +16,7 @@ from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.load.topics.inflow import TopicInflow
 from archlint.analysis.technology import behaves, is_log, mode_of
 from archlint.analysis.values import Known, Unknown
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Broker, Component, Topic, stated
 
 

@@ -20,7 +20,7 @@ from archlint.analysis.load.rates.offered_load import STORES, Load, load_fields,
 from archlint.analysis.load.rates.propagation import MISSING, Amount, RunningSum, Solution
 from archlint.analysis.memo import LazyMapping
 from archlint.analysis.protections.model import Shortfall
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, Service, Topic, stated
 
 if TYPE_CHECKING:

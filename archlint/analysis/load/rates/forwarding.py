@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 
 from archlint.analysis.load.rates.propagation import Inflow, Sender, Traffic
 from archlint.analysis.requests.links import Link, assumed_links_from
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, Datastore, System, Transaction, stated
 
 

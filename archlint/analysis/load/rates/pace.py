@@ -10,7 +10,7 @@ from archlint.analysis.memo import once
 from archlint.analysis.requests.links import is_cached
 from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.values import Known, Unknown
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 from archlint.system.elements import Call, Client, Component, Job, Publish, Service, stated
 from archlint.system.schedules import schedule_of, usual_gap
 

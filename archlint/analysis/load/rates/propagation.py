@@ -8,7 +8,7 @@ from typing import TypeAlias, TypeVar, cast
 
 from archlint.analysis.formulas.graph import Graph, postorder, strongly_connected_components
 from archlint.analysis.values import Known
-from archlint.records import NamedTuple, dataclass, field
+from archlint.common.records import NamedTuple, dataclass, field
 from archlint.system.elements import Call, Component, Flow, Publish, Transaction
 
 BUDGET = 60_000

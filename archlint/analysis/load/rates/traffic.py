@@ -29,7 +29,7 @@ from archlint.analysis.requests.links import Link, RequestLinks, is_cached, stat
 from archlint.analysis.requests.units import NO_FLOW, Unit, access_at, causes_of, restriction_of, units_of
 from archlint.analysis.technology import does, server_of
 from archlint.analysis.values import Known, Unknown
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.elements import (
     Cache,
     Call,

@@ -10,7 +10,7 @@ from archlint.analysis.load.topics.lag import seconds_of_allowed_lag
 from archlint.analysis.memo import once
 from archlint.analysis.values import Known
 from archlint.system.elements import Consume, Topic
-from archlint.time_units import HOUR
+from archlint.common.time_units import HOUR
 
 BUSY_HOUR = HOUR
 """How long a daily peak lasts, in seconds: networks are sized for the busy hour (ITU-T E.600)."""

@@ -8,7 +8,7 @@ from archlint.analysis.load.consumers import sharing
 from archlint.analysis.memo import first_system_of, once
 from archlint.analysis.requests.kinds import calls_of_message
 from archlint.analysis.requests.slo_scope import SloScope
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Consume, Element, System, stated
 
 if TYPE_CHECKING:

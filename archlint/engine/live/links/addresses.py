@@ -11,7 +11,7 @@ from archlint.engine.live.links.settings import settings_of
 from archlint.importers.drafting import addresses
 from archlint.importers.drafting.technologies import PORTS, SCHEMES, of_image
 from archlint.knowledge.words import word_set
-from archlint.name_words import words_of_name
+from archlint.common.name_words import words_of_name
 from archlint.production.certainty import is_certain
 from archlint.production.identity import KUBERNETES
 from archlint.production.links import AddressLink, Ports

@@ -13,7 +13,7 @@ from archlint.manifest.field_paths import targets_of_link
 from archlint.manifest.names import drafted_flow
 from archlint.production.identity import Address, by_name
 from archlint.production.traffic import Backend
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.system.build import COMPONENT_SECTIONS
 
 _Data = Mapping[str, Any]

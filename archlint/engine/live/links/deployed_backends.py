@@ -18,7 +18,7 @@ from archlint.production.programs import Mount, Program
 from archlint.production.traffic import Backend
 from archlint.production.values import plain
 from archlint.production.workloads import SCALED_OBJECT, Workload, is_scaled_to_zero
-from archlint.records import replace
+from archlint.common.records import replace
 
 _TARGET_GROUP = "aws_lb_target_group"
 

@@ -10,7 +10,7 @@ from fnmatch import fnmatchcase
 from archlint.importers.expanders.gitops.values import inline_values
 from archlint.importers.expanders.globs import matches_path_glob
 from archlint.production.parts import Part
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 FILE_NAME = re.compile(r"(?<![\w./*-])[\w./*-]{1,300}\.\w+")
 _KIND = "ConfigManagementPlugin"

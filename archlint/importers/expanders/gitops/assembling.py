@@ -22,7 +22,7 @@ from archlint.production.model import deployers_of
 from archlint.production.objects import Object, Target, objects_in
 from archlint.production.parts import Part, SourceFile
 from archlint.production.workloads import SERVING, WORKING
-from archlint.records import replace
+from archlint.common.records import replace
 
 _SCALERS = {"HorizontalPodAutoscaler", "ScaledObject"}
 _WORKLOADS = frozenset(kind.partition(".")[0] for kind in (*SERVING, *WORKING)) - {"Service"} | _SCALERS

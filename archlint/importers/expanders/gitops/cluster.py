@@ -12,7 +12,7 @@ from archlint.knowledge.words import word_list
 from archlint.production.certainty import is_certain
 from archlint.production.inputs import Inputs
 from archlint.production.parts import Part
-from archlint.records import replace
+from archlint.common.records import replace
 
 Identity = tuple[str, str, str, str]
 IN_CLUSTER = "in-cluster"

@@ -30,7 +30,7 @@ from archlint.production.inputs import Inputs
 from archlint.production.model import WAY_THROUGH_CALLS
 from archlint.production.parts import UNKNOWN, Part
 from archlint.production.provenance import feed_at
-from archlint.records import replace
+from archlint.common.records import replace
 
 _LOCAL_CHART = re.compile(r'\bchart *= *"(?:\$\{path\.module\}[/\\]++)?([\w./\\-]+)"')
 

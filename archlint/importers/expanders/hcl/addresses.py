@@ -8,7 +8,7 @@ from archlint.importers.expanders.hcl.instances import Instance, ModuleEvaluator
 from archlint.importers.expanders.hcl.language.syntax import Block, Expression, Index, Literal, Name
 from archlint.importers.expanders.hcl.scope import Scope
 from archlint.production.identity import TERRAFORM, Address, Move, Step
-from archlint.records import replace
+from archlint.common.records import replace
 
 
 def address_of(instance: Instance, root: str) -> Address:

@@ -22,7 +22,7 @@ from archlint.importers.selection.evidence import RemoteModule
 from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.auxiliary_parts import is_auxiliary
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 PLAN_ADVICE = "add a plan from `terraform show -json`"
 VARIABLES_ADVICE = "set the variables that it depends on in terraform.tfvars, or use a literal value"

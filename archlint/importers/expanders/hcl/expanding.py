@@ -53,7 +53,7 @@ from archlint.production.inputs import Inputs, RootVariables
 from archlint.production.model import tracers_of
 from archlint.production.parts import Origin
 from archlint.production.provenance import Feed, Provenance
-from archlint.records import dataclass, field, replace
+from archlint.common.records import dataclass, field, replace
 
 _STATE_STORE_TYPES = {
     ("s3", "bucket"): "aws_s3_bucket",

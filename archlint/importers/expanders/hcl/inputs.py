@@ -18,7 +18,7 @@ from archlint.manifest.text.credentials import names_a_secret
 from archlint.production.identity import TERRAFORM, Address
 from archlint.production.inputs import LOCAL, Inputs, RootVariables, pin
 from archlint.production.parts import UNKNOWN, Origin, Part
-from archlint.records import replace
+from archlint.common.records import replace
 
 
 def inputs_in(members: Iterable[Instance | ModuleCall], root: str) -> Iterator[Inputs]:

@@ -31,7 +31,7 @@ from archlint.importers.expanders.hcl.language.values import (
     unknown_from,
 )
 from archlint.production.parts import Origin
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 _STEPS_PER_COPY = 100
 _ALL_ATTRIBUTES = "all_attributes"

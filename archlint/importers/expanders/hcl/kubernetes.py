@@ -11,7 +11,7 @@ from archlint.importers.reading.rewritten import read_rendered
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Part, SourceError
 from archlint.production.provenance import Feed
 from archlint.production.values import Link
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 RELEASE = "helm_release"
 MANIFEST_ATTRIBUTES = {"kubernetes_manifest": "manifest", "kubectl_manifest": "yaml_body"}

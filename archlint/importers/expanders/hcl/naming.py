@@ -9,7 +9,7 @@ from collections.abc import Iterable, Sequence
 from archlint.importers.drafting.names import as_name
 from archlint.importers.selection.environments import is_place, kind_of, read_path, words_of
 from archlint.knowledge.words import word_set
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _GAP = re.compile(r"\$\{[^{}]*\}[-_.]?")
 _MEANINGLESS = word_set("label without meaning")

@@ -20,7 +20,7 @@ from archlint.importers.expanders.hcl.language.values import (
 )
 from archlint.production.parts import Origin
 from archlint.production.provenance import Feed, Keys, Provenance, code_at, feed_at, is_safeguard, provenance_from
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 Lookup = tuple[str | None, ...]
 """The keys that are still to be looked up in a value. None is an unknown key."""

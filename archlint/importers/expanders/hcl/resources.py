@@ -27,7 +27,7 @@ from archlint.production.identity import NOWHERE, Address, Step
 from archlint.production.parts import UNKNOWN, Fields, Items, Origin, Part
 from archlint.production.stores import store_at
 from archlint.production.values import Link
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 _CLOUDS = ("aws_", "google_", "azurerm_", "some_")
 _POLICY = "aws_iam_policy_document"

@@ -19,7 +19,7 @@ from archlint.importers.expanders.hcl.variable_files import VariableFileOwners, 
 from archlint.importers.selection.environments import names_environment
 from archlint.importers.selection.gaps import Gap
 from archlint.production.parts import Origin, SourceError, SourceFile
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 ROOT, UNIT = "Terraform root module", "Terragrunt unit"
 _KEYS_OF_CALL = ("inputs", "terraform", "source", "include")

@@ -18,7 +18,7 @@ from archlint.importers.selection.environments import read_path
 from archlint.importers.selection.evidence import RestrictedToEnvironments, UncalledModule
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.words import word_set
-from archlint.records import replace
+from archlint.common.records import replace
 
 _LIBRARIES = word_set("folder of modules")
 _STATE_KEYS = ("key", "prefix")

@@ -30,7 +30,7 @@ from archlint.importers.reading.tokens import is_set_by_pipeline
 from archlint.importers.selection.environments import names_environment
 from archlint.importers.selection.gaps import Gap
 from archlint.production.parts import Origin
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _NOT_THE_MAIN_RESOURCE = re.compile("security_group|role|iam|kms|log|subnet|secret|policy|password|oidc|zone|parameter")
 

@@ -28,7 +28,7 @@ from archlint.importers.expanders.hcl.language.values import (
 from archlint.importers.expanders.hcl.modules import Module, Modules
 from archlint.importers.expanders.hcl.variable_files import VariableFiles, layered
 from archlint.importers.selection.environments import names_environment
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 READ_CONFIG = "read_terragrunt_config"
 

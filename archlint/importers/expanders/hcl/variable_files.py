@@ -18,7 +18,7 @@ from archlint.importers.selection.repository import Repository
 from archlint.knowledge.auxiliary_parts import is_auxiliary
 from archlint.knowledge.words import word_set
 from archlint.production.parts import SourceError, SourceFile
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 VARIABLE_FILES = ("*.tfvars", "*.tfvars.json")
 _AUTOMATIC = (".auto.tfvars", ".auto.tfvars.json")

@@ -20,7 +20,7 @@ from archlint.importers.selection.repository import Repository
 from archlint.knowledge.auxiliary_parts import is_auxiliary
 from archlint.knowledge.generated.known_signs import CHARTS
 from archlint.production.parts import Origin, Part, SourceError, SourceFile, SyntaxFault
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 CHART = "Helm chart"
 VALUES = "Helm values file"

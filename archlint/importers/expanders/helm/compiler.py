@@ -26,7 +26,7 @@ from archlint.importers.expanders.helm.traced import (
     without_gaps,
 )
 from archlint.production.parts import UNKNOWN_TEXT, Part, SourceFile
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

@@ -18,7 +18,7 @@ from gotpl.runtime.gofmt import sprintf
 from gotpl.runtime.values import UNTYPED_NIL as NIL_ARGUMENT
 from gotpl.runtime.values import number_value
 
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 __all__ = ["NIL_ARGUMENT", "PURE", "SPRIG", "Fault", "nodes", "number", "parse", "result_of", "sprintf"]
 

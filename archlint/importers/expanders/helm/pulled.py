@@ -13,7 +13,7 @@ from archlint.importers.expanders.helm.archives import MAX_FILES, MAX_UNPACKED, 
 from archlint.importers.reading.files import ParsedFile, decode
 from archlint.importers.selection.repository import Repository
 from archlint.production.parts import SourceError
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 PULL_ADVICE = "fetch the chart with `helm pull` and pass the download folder to `--charts`"
 _SEARCH_DEPTH = 3

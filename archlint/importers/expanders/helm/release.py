@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from archlint.importers.expanders.helm.pulled import fits_version
 from archlint.production.inputs import HELM, LOCAL, Inputs, pin
 from archlint.production.parts import Origin, Part
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 if TYPE_CHECKING:
     from archlint.importers.expanders.helm.chart import Chart

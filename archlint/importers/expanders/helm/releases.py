@@ -32,7 +32,7 @@ from archlint.production.identity import Address
 from archlint.production.inputs import HELM, Inputs
 from archlint.production.model import assumed_names_of
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Part, nested_mappings
-from archlint.records import replace
+from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from archlint.importers.expanders.helm.interpreter import Templates

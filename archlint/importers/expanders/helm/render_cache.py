@@ -14,7 +14,7 @@ from archlint.importers.expanders.helm.chart import Chart
 from archlint.importers.reading.expanded import placed
 from archlint.importers.reading.packing import Packer
 from archlint.production.parts import Part
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 
 
 @dataclass(slots=True)

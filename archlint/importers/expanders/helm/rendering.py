@@ -28,7 +28,7 @@ from archlint.importers.selection.given_values import is_secret_or_release
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.auxiliary_parts import is_auxiliary
 from archlint.production.parts import UNKNOWN_TEXT, Origin, Part, SourceError
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 TEMPLATE = "Helm template"
 _CHANGES_OTHERS = re.compile(

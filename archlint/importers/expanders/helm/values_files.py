@@ -17,7 +17,7 @@ from archlint.importers.selection.purposes import purpose_of
 from archlint.knowledge.words import word_set
 from archlint.production.certainty import is_certain
 from archlint.production.parts import Part
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _USED_KEY = re.compile(r"\.Values\.(\w+)")
 _GENERIC_WORDS = word_set("path of values")

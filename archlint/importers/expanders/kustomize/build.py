@@ -14,7 +14,7 @@ from archlint.importers.selection.gaps import Gap
 from archlint.production.inputs import Inputs
 from archlint.production.objects import DEFAULT
 from archlint.production.parts import UNKNOWN, Fields, Part
-from archlint.records import dataclass, field, replace
+from archlint.common.records import dataclass, field, replace
 
 BUILD_ADVICE = "pass the output of `kustomize build` to `--from kubernetes` in a separate run"
 _GROUPS = {"Deployment": "apps", "StatefulSet": "apps", "DaemonSet": "apps", "CronJob": "batch", "Job": "batch"}

@@ -24,7 +24,7 @@ from archlint.importers.selection.gaps import Gap, key_of_location
 from archlint.knowledge.auxiliary_parts import is_auxiliary
 from archlint.production.certainty import is_certain
 from archlint.production.parts import UNKNOWN, Part, SourceError, SourceFile
-from archlint.records import replace
+from archlint.common.records import replace
 
 _USUAL_OBJECTS = 2_000
 _STEPS_OF_AN_OBJECT = 100

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from archlint.production.identity import TERRAFORM, Address
 from archlint.production.parts import Part
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 MAX_MODULES = 50
 _STEP = re.compile(r"module\.([^.\[]+)(\[(?:\"(?:[^\"\\]|\\.)*\"|[^\]]*)\])?\.?")

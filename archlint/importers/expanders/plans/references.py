@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator
 
 from archlint.production.parts import Part
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 MAX_STEPS = 2_000
 _INDEX = re.compile(r"\[(?:\"((?>(?:[^\"\\]|\\.)*))\"?|([^\]]*+))\]?")

@@ -17,7 +17,7 @@ from archlint.importers.reading.extents import extent_of_values
 from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.repository import Repository
 from archlint.production.parts import SourceError, SourceFile
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 
 @dataclass(frozen=True, slots=True)

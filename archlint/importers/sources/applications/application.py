@@ -21,7 +21,7 @@ from archlint.knowledge.libraries.library import Library
 from archlint.knowledge.words import word_list
 from archlint.production.parts import UNKNOWN_TEXT, Origin
 from archlint.production.programs import Environment, Mount, Program, Value, by_shell, program_name
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 
 
 class Application:

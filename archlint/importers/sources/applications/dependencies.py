@@ -9,7 +9,7 @@ from fnmatch import fnmatchcase
 
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import Origin
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 Requirements = Iterator[tuple[str, str, int]]
 """Package names, each with its version constraint and its offset in the text."""

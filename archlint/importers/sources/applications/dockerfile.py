@@ -12,7 +12,7 @@ from archlint.importers.sources.applications.shell import expand
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import Origin
 from archlint.production.programs import Environment, Value, by_shell
-from archlint.records import dataclass, field, replace
+from archlint.common.records import dataclass, field, replace
 
 _INSTRUCTION = re.compile(r"^[ \t]*+([A-Za-z]++)[ \t]++((?>(?:[^\n\\]|\\[ \t\r]*+\n\s*+|\\)*))", re.MULTILINE)
 _FOR_DEVELOPERS = ("dev", "test", "local", "debug")

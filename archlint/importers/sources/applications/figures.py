@@ -17,7 +17,7 @@ from archlint.knowledge.libraries.library import Setting
 from archlint.manifest.origins import COMMON
 from archlint.production.parts import Origin
 from archlint.production.programs import Value
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.source_code.settings.values import CORES
 
 READERS = {

@@ -20,7 +20,7 @@ from archlint.knowledge.words import word_set
 from archlint.manifest.names import normal
 from archlint.production.parts import Part
 from archlint.production.programs import Build, Program, image_name, seems_in_house
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 _DOCKERFILES = (
     "Dockerfile.production", "Dockerfile.prod", "production.Dockerfile", "prod.Dockerfile", "Dockerfile",

@@ -13,7 +13,7 @@ from archlint.knowledge.libraries.building import languages
 from archlint.production.identity import COMPOSE, Address
 from archlint.production.model import Production
 from archlint.production.programs import program_name
-from archlint.records import replace
+from archlint.common.records import replace
 
 
 def state_lifecycle(application: Application, component: Component) -> None:

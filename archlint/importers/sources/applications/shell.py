@@ -9,7 +9,7 @@ from fnmatch import fnmatchcase
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import UNKNOWN_TEXT, Origin
 from archlint.production.programs import Environment, Value
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 from archlint.source_code.settings.values import CORES
 
 _TOKEN = re.compile(

@@ -14,7 +14,7 @@ from archlint.importers.sources.applications.texts import Text
 from archlint.knowledge.libraries.building import languages
 from archlint.production.parts import UNKNOWN_TEXT
 from archlint.production.programs import Value
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.source_code.settings.mentions import Form
 from archlint.source_code.settings.text_reader import expression_end
 from archlint.source_code.settings.values import Evaluated, Name

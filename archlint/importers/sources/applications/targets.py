@@ -16,10 +16,10 @@ from archlint.importers.sources.applications.secret_addresses import address_nam
 from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.libraries.building import languages
 from archlint.manifest.names import normal
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.production.parts import UNKNOWN_TEXT, Origin
 from archlint.production.programs import Value
-from archlint.records import NamedTuple
+from archlint.common.records import NamedTuple
 
 SERVING_SECTIONS = ("services", "externals", "networks")
 _SAME_PROTOCOL = {

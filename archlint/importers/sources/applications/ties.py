@@ -14,7 +14,7 @@ from archlint.importers.sources.applications.call_sites import calls_of
 from archlint.importers.sources.applications.figures import LibraryValues
 from archlint.importers.sources.applications.images import may_share_publisher
 from archlint.importers.sources.applications.uses import uses_of
-from archlint.phrases import listed
+from archlint.common.phrases import listed
 from archlint.production.parts import Origin
 from archlint.production.programs import program_name
 

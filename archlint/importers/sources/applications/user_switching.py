@@ -10,7 +10,7 @@ from archlint.knowledge.parsing import rows_of
 from archlint.knowledge.words import word_set
 from archlint.production.parts import UNKNOWN_TEXT
 from archlint.production.programs import Environment, Value, by_shell, program_name
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 _ALWAYS = "always"
 _SCRIPT_OPTIONS = ("-c", "--command", "--session-command")

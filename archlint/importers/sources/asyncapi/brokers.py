@@ -10,7 +10,7 @@ from archlint.importers.drafting.names import as_name, slug
 from archlint.importers.sources.asyncapi.servers import Server
 from archlint.manifest.text.credentials import without_credentials
 from archlint.production.parts import Origin
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 
 _PARAMETER = re.compile(r"\{([^{}]*)\}")
 

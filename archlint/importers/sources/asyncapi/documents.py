@@ -5,7 +5,7 @@ from __future__ import annotations
 from archlint.importers.drafting.references import References
 from archlint.importers.sources.asyncapi.servers import Server, read_servers
 from archlint.production.parts import Part
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 
 
 @dataclass(frozen=True, slots=True)

@@ -21,7 +21,7 @@ from archlint.importers.sources.asyncapi.bindings import (
 from archlint.importers.sources.asyncapi.brokers import Brokers
 from archlint.importers.sources.asyncapi.documents import Channel, Document, Operation, bindings_of
 from archlint.importers.sources.asyncapi.servers import DIRECT, FAMILIES, Server, production_servers
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.production.parts import Part
 
 

@@ -8,9 +8,9 @@ from types import MappingProxyType
 
 from archlint.importers.drafting.references import References
 from archlint.importers.drafting.technologies import of_words
-from archlint.name_words import words_of_name
+from archlint.common.name_words import words_of_name
 from archlint.production.parts import Part
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 FAMILIES: Mapping[str, str] = MappingProxyType(
     {

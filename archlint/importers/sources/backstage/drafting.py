@@ -9,7 +9,7 @@ from archlint.importers.drafting.draft import Component, Draft, Section
 from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.notes import first_subjects, undefined_dependency
 from archlint.importers.sources.backstage.catalogue import Entity, Reference, parse_reference
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.production.parts import Part
 
 _NOT_RUN = frozenset(

@@ -19,7 +19,7 @@ from archlint.importers.sources.cloud.facts import (
     state_zones,
 )
 from archlint.importers.sources.cloud.public import public_services
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.production.identity import without_image_tag
 from archlint.production.parts import Origin
 from archlint.production.values import Value

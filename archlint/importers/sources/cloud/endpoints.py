@@ -14,9 +14,9 @@ from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.drafting.technologies import collects_telemetry
 from archlint.importers.drafting.telemetry import is_telemetry
 from archlint.importers.sources.cloud.access import add_edge_if_missing, edge_targets, setting_values
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.production.programs import Program
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 _STORE_SECTIONS = ("datastores", "caches", "brokers")
 _DATABASES_ON_SERVERS = ("azurerm_mssql_database", "azurerm_sql_database")

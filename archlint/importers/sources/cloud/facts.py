@@ -15,7 +15,7 @@ from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.knowledge.catalogue import Catalogue
 from archlint.production.parts import Origin
 from archlint.production.values import Value
-from archlint.records import replace
+from archlint.common.records import replace
 
 GIB = 1024**3
 MIB = 1024**2

@@ -12,7 +12,7 @@ from archlint.importers.sources.cloud.aws_tasks import DEFAULT_STOP_TIMEOUT, con
 from archlint.production import values
 from archlint.production.parts import UNKNOWN_TEXT
 from archlint.production.programs import Build, Environment, ImageExpression, Program, Value, is_proxy
-from archlint.records import replace
+from archlint.common.records import replace
 
 _REPOSITORY = re.compile(r"\$\{([^{}.]+)\.(?:repository_url|RepositoryUri)\}")
 _START_GRACE = "health_check_grace_period_seconds"

@@ -25,7 +25,7 @@ from archlint.importers.sources.cloud.topics import ALARMS
 from archlint.importers.sources.cloudformation import sam
 from archlint.importers.sources.cloudformation.elsewhere import note_values_from_other_stacks
 from archlint.importers.sources.cloudformation.template import Template, is_template, without
-from archlint.name_words import words_of_name
+from archlint.common.name_words import words_of_name
 from archlint.production.certainty import Guess
 from archlint.production.identity import CLOUDFORMATION, Address
 from archlint.production.inputs import Inputs

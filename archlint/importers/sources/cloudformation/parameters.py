@@ -20,7 +20,7 @@ from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.cloudformation.intrinsics import function_of
 from archlint.importers.sources.cloudformation.template import definition_of, is_template
 from archlint.knowledge.words import word_set
-from archlint.name_words import words_of_name
+from archlint.common.name_words import words_of_name
 from archlint.production.parts import Part, PartlyKnown, SourceError, SourceFile
 
 FORM = "CloudFormation template"

@@ -16,7 +16,7 @@ from archlint.importers.sources.cloudformation.intrinsics import substituted
 from archlint.importers.sources.cloudformation.template import Template, definition_of, merged, without
 from archlint.production.parts import Origin, Part, SourceError
 from archlint.production.values import Value
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 TYPES: Mapping[str, str] = {
     "AWS::Serverless::Function": "aws_lambda_function",

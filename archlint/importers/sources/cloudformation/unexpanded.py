@@ -16,7 +16,7 @@ from archlint.importers.sources.cloudformation.template import Template
 from archlint.knowledge.auxiliary_parts import is_auxiliary
 from archlint.knowledge.words import word_set
 from archlint.production.parts import Part
-from archlint.records import replace
+from archlint.common.records import replace
 
 _PROCESSED_ADVICE = "pass the TemplateBody from `aws cloudformation get-template --template-stage Processed`"
 _TRANSFORMS = ("Fn::Transform", "!Transform")

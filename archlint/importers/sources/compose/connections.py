@@ -18,9 +18,9 @@ from archlint.importers.sources.compose.interpolation import UNKNOWN, Text
 from archlint.importers.sources.compose.layers import Layers
 from archlint.importers.sources.compose.mounts import addresses_in_mounts
 from archlint.importers.sources.compose.service import Service
-from archlint.name_words import words_of_name
+from archlint.common.name_words import words_of_name
 from archlint.production.parts import Origin
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _ADDRESS_WORDS = frozenset(
     {

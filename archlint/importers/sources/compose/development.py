@@ -14,7 +14,7 @@ from archlint.importers.sources.compose.environment import environment_of
 from archlint.importers.sources.compose.layers import Layers, Scope
 from archlint.importers.sources.compose.volumes import volume_of
 from archlint.knowledge.words import word_set
-from archlint.name_words import words_of_name
+from archlint.common.name_words import words_of_name
 from archlint.production.parts import Part
 
 _SOURCE_FOLDERS = word_set("folder of source")

@@ -43,12 +43,12 @@ from archlint.importers.sources.compose.project import Project
 from archlint.importers.sources.compose.proxies import labels_behind_proxy, proxy_label_origin, proxy_routes
 from archlint.importers.sources.compose.recognition import HOLDS_DATA, Kind, kind_of
 from archlint.importers.sources.compose.service import Service
-from archlint.phrases import listed, listed_names
+from archlint.common.phrases import listed, listed_names
 from archlint.production.identity import COMPOSE, Address
 from archlint.production.model import data_directories_of
 from archlint.production.parts import Origin
 from archlint.production.programs import Program
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 HOST = "compose-host"
 _MAX_NAMES = 6

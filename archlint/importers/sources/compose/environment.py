@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from archlint.importers.sources.compose.interpolation import Text, fill_variables, interpolate, without_tokens
 from archlint.importers.sources.compose.layers import Layers, Scope
 from archlint.production.parts import Origin, Part, SourceFile
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _LINE = re.compile(r"^[ \t]*(?:export[ \t]+)?([A-Za-z_][\w.-]*)[ \t]*(?:=[ \t]*([^\r\n]*+))?\r?$", re.MULTILINE)
 _QUOTED = re.compile(r"'([^']*)'|\"((?:[^\"\\]|\\.)*)\"")

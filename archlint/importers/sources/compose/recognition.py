@@ -22,7 +22,7 @@ from archlint.importers.sources.compose.service import Service
 from archlint.knowledge.words import word_list
 from archlint.production.dumps import ENGINES_OF_TOOL
 from archlint.production.parts import Origin
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 HOLDS_DATA = ("datastores", "caches", "brokers")
 

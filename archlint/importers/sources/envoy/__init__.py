@@ -21,7 +21,7 @@ from archlint.importers.sources.envoy.uses import (
     technologies_of,
     uses_of,
 )
-from archlint.phrases import listed_names
+from archlint.common.phrases import listed_names
 from archlint.production.parts import Part, SourceFile
 
 _GENERIC_NAMES = frozenset(

@@ -13,7 +13,7 @@ from archlint.importers.sources.jaeger.naming import PeerNames
 from archlint.importers.sources.jaeger.peers import Message, Peer, message_of, peer_of, protocol_of, writes
 from archlint.importers.sources.jaeger.spans import Span
 from archlint.importers.sources.jaeger.tracing import Traces
-from archlint.phrases import counted
+from archlint.common.phrases import counted
 
 MIN_TRACES = 100
 PERCENTILES = ((0.5, "p50", MIN_TRACES), (0.95, "p95", MIN_TRACES), (0.99, "p99", 1000))

@@ -10,7 +10,7 @@ from archlint.importers.drafting.draft import Section
 from archlint.importers.drafting.observed import is_bare_address
 from archlint.importers.drafting.technologies import of_slug, slug_of
 from archlint.importers.sources.jaeger.spans import Span
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _EMBEDDED_DATABASES = frozenset({"sqlite", "h2", "hsqldb", "hsql", "derby", "duckdb", "leveldb", "rocksdb", "bbolt"})
 """Databases that run inside the program."""

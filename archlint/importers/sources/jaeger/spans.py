@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from types import MappingProxyType
 
 from archlint.production.parts import Origin, Part
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 Key = tuple[str, str]
 """The trace id and span id of a span."""

@@ -13,7 +13,7 @@ from archlint.importers.sources.kubernetes.entry import Entry
 from archlint.production.containers import image_name
 from archlint.production.objects import Object, Objects
 from archlint.production.workloads import Workload, services_of, workloads_of
-from archlint.records import replace
+from archlint.common.records import replace
 
 _DEFAULT_TOTAL = 100
 _REDUNDANT = 2

@@ -15,7 +15,7 @@ from archlint.production.objects import DEFAULT, Object, Objects, texts_of
 from archlint.production.parts import UNKNOWN_TEXT, Origin
 from archlint.production.selectors import Labelled, Labels, Selector
 from archlint.production.workloads import KNATIVE, POD_INDEX, POD_NAME, is_scaled_to_zero, selector_of_service
-from archlint.records import dataclass, field, replace
+from archlint.common.records import dataclass, field, replace
 
 TYPO_SIMILARITY = 0.75
 """The share of letters that two names have in common, in order, from which one counts as a typo of the other."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from archlint.production.parts import Origin, Part
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

@@ -26,7 +26,7 @@ from archlint.production.programs import (
 )
 from archlint.production.provenance import line_at
 from archlint.production.workloads import GRACE
-from archlint.records import replace
+from archlint.common.records import replace
 
 TEMPORARY_VOLUME_TYPES = frozenset({"emptyDir", "configMap", "secret", "projected", "downwardAPI"})
 _PLACEHOLDER_MARKS = ("{{", "<%", "$")

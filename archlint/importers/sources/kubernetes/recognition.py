@@ -12,7 +12,7 @@ from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.products import identifying_names
 from archlint.production.containers import image_name
 from archlint.production.parts import Origin, Part
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 
 _CLIENTS = re.compile(
     r"(?:.*/)?(?:psql|pg_\w+|mysql|mysqldump|mysqladmin|mongo|mongosh|mongodump|mongorestore|redis-cli|redis-benchmark|"

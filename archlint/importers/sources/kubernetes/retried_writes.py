@@ -12,7 +12,7 @@ from archlint.importers.drafting.quantities import seconds_of
 from archlint.importers.sources.kubernetes.directory import Directory, Target
 from archlint.production.objects import Object, Objects
 from archlint.production.parts import Origin, Part
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 SERVICE_PROFILE = "ServiceProfile.linkerd.io"
 _LINKERD_ANNOTATIONS = ("retry.linkerd.io/http", "retry.linkerd.io/timeout", "retry.linkerd.io/limit")

@@ -21,7 +21,7 @@ from archlint.importers.sources.kubernetes.recognition import (
 )
 from archlint.production import workloads as deployed
 from archlint.production.objects import Objects
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 STORES = frozenset({"datastores", "caches", "brokers"})
 

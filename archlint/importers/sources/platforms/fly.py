@@ -28,7 +28,7 @@ from archlint.importers.sources.platforms.applications import (
 )
 from archlint.production.parts import Part, SourceError, SourceFile
 from archlint.production.programs import Build
-from archlint.records import replace
+from archlint.common.records import replace
 
 FORM = "fly.toml"
 _NAMES = ("fly.toml", "fly[._-]*.toml", "*[._-]fly.toml")

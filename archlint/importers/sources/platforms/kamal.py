@@ -29,11 +29,11 @@ from archlint.importers.sources.platforms.applications import (
     state_duration,
     state_memory,
 )
-from archlint.name_words import words_of_name
+from archlint.common.name_words import words_of_name
 from archlint.production.certainty import is_certain
 from archlint.production.parts import UNKNOWN_TEXT, Part, SourceError, SourceFile
 from archlint.production.programs import Build, Program
-from archlint.records import replace
+from archlint.common.records import replace
 
 FORM = "Kamal configuration"
 _RESTARTS = {"no": "none", "always": "always", "unless-stopped": "always", "on-failure": "on-failure"}

@@ -18,7 +18,7 @@ from archlint.importers.selection.compose import RELOADING
 from archlint.importers.selection.evidence import DeployedService, Procfile
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.words import word_set
-from archlint.name_words import words_of_name
+from archlint.common.name_words import words_of_name
 from archlint.production.parts import Origin, SourceFile
 from archlint.production.programs import Build, Environment, Program, Value, by_shell
 

@@ -9,7 +9,7 @@ from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.observed import ObservedGraph, is_outside
 from archlint.importers.drafting.quantities import duration, rate
 from archlint.production.parts import Part
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _MONTH = 30 * 86_400
 _UNKNOWN = ("", "unknown", None)

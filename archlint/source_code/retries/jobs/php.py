@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator, Sequence
 
 from archlint.knowledge.retries import retry_facts
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.source_code.retries.application import ApplicationCode, CodeClass
 from archlint.source_code.retries.attempts import AttemptTracer
 from archlint.source_code.retries.following import terms_of, value_of

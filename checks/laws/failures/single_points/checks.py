@@ -41,7 +41,7 @@ from archlint.plugin import (
     Unknown,
     check,
 )
-from archlint.records import replace
+from archlint.common.records import replace
 
 
 @check(

@@ -56,7 +56,7 @@ from archlint.plugin import (
     quoted_edit,
     stated,
 )
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

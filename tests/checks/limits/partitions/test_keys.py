@@ -18,7 +18,7 @@ from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.measures import MEASURES
 from archlint.plugin import WARNING
 from archlint.queries.headroom import headroom
-from archlint.records import replace
+from archlint.common.records import replace
 from archlint.testing import TODAY, lint, whole
 
 CODES = (

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator
 from functools import cached_property
 
 from archlint.production.parts import Origin
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,7 +15,7 @@ from archlint.importers.expanders.hcl.language.syntax import (
     Literal,
     Template,
 )
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _ESCAPE = re.compile(r"\$\$\{|%%\{|\\(?:u[0-9a-fA-F]{4}|U000[0-9a-fA-F]{5}|.)")
 _ESCAPED = {"\\n": "\n", "\\r": "\r", "\\t": "\t"}

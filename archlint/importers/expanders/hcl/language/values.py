@@ -11,7 +11,7 @@ from decimal import Decimal
 from archlint.importers.expanders.hcl.language.limits import check_size
 from archlint.importers.reading.tokens import TOKEN, is_set_by_pipeline
 from archlint.production.parts import UNKNOWN_TEXT, Origin, Part
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 _FLAGS = {
     spelled: word in ("y", "yes", "on")

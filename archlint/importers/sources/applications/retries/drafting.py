@@ -31,9 +31,9 @@ from archlint.importers.sources.applications.targets import (
     external_name,
 )
 from archlint.knowledge.words import word_list
-from archlint.name_words import words_of_name
+from archlint.common.name_words import words_of_name
 from archlint.production.parts import Origin
-from archlint.records import dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.source_code.retries.signs import may_write
 
 if TYPE_CHECKING:

@@ -8,7 +8,7 @@ from archlint.importers.drafting.draft import INSTANCES, Statement
 from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.sources.cloud.facts import state_setting
 from archlint.production.values import Value
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 Item = tuple[str, float | None]
 """A name in the price list and its quantity. The quantity is None if it is set to an unknown value."""

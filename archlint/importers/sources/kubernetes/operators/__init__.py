@@ -26,7 +26,7 @@ from archlint.importers.sources.kubernetes.operators.budgets import state_blocki
 from archlint.importers.sources.kubernetes.operators.resource import DraftContext, Resource
 from archlint.production.objects import Objects
 from archlint.production.verdicts.base_backups import missing_base_backup
-from archlint.records import replace
+from archlint.common.records import replace
 
 KNOWN = strimzi.KNOWN | postgres.KNOWN
 """Kinds that only add to other resources, or say nothing about components."""

@@ -23,7 +23,7 @@ from archlint.importers.sources.kubernetes.operators.resource import (
 from archlint.production.certainty import is_certain
 from archlint.production.objects import Objects
 from archlint.production.parts import Part
-from archlint.records import dataclass
+from archlint.common.records import dataclass
 
 EACH = "*"
 """A step of a path that goes to every item of a list."""

@@ -12,7 +12,7 @@ from archlint.importers.sources.kubernetes.directory import Directory
 from archlint.production.certainty import is_certain
 from archlint.production.objects import Object, Objects
 from archlint.production.parts import Origin, Part
-from archlint.records import dataclass, field
+from archlint.common.records import dataclass, field
 
 _BACKUP_TOOLS = (".velero.io", ".k8up.io", ".kio.kasten.io", ".stash.appscode.com", "RecurringJob.longhorn.io")
 

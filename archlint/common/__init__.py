@@ -1,0 +1,1 @@
+"""Small helpers that every package uses. They import no other package of archlint."""

@@ -1,0 +1,28 @@
+"""Describes the new harm of an existing finding."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from typing import TYPE_CHECKING
+
+from archlint.common.phrases import listed_names
+from archlint.system.naming import name_flows
+
+if TYPE_CHECKING:
+    from archlint.gate.spread.newly_affected import Affected
+
+_MAX_NAMES = 5
+
+
+def remarks_on(affected: Sequence[Affected]) -> Iterator[str]:
+    """Yield one sentence for the newly affected flows, and one for the writes."""
+    if flows := _names(flow for flow in affected if not flow.is_write):
+        yield f"This now also affects {name_flows(flows, _MAX_NAMES)}"
+    if targets := _names(write for write in affected if write.is_write):
+        yield f"This may now also duplicate a new write to {listed_names(targets, most=_MAX_NAMES)}"
+    if not affected:  # the only other kind of new harm
+        yield "The impact is confirmed for this component, but was only assumed for the one it replaces"
+
+
+def _names(affected: Iterable[Affected]) -> list[str]:
+    return list(dict.fromkeys(entry.name for entry in affected))

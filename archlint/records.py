@@ -1,6 +1,0 @@
-"""Dataclasses and named tuples, used like those of the standard library. `speedups` has why they are our own."""
-
-from archlint.speedups.named_tuples import NamedTuple
-from archlint.speedups.record_classes import T, dataclass, field, replace
-
-__all__ = ["NamedTuple", "T", "dataclass", "field", "replace"]
